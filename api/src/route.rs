@@ -118,7 +118,7 @@ fn collect() -> Routes {
     routes.tag(
         "Tickets",
         "The caller's tickets, and their transfer to other people.",
-        &[tickets::my_tickets::routes, tickets::transfer::routes],
+        &[tickets::my_tickets::routes, tickets::code_check::routes, tickets::transfer::routes],
     );
     routes.tag(
         "Gates",

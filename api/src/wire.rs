@@ -164,7 +164,7 @@ impl Display for Position {
 /// An amount with its currency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct MoneyOut {
-    /// Amount in minor units. Only a revenue can be negative.
+    /// Amount in minor units. Only a revenue or a share of one can be negative.
     pub amount: i64,
     /// ISO 4217 code.
     pub currency: Text<CurrencyCode>,

@@ -55,10 +55,10 @@ pub const PRICE_MAX: u64 = 1_000_000_000_000;
 /// of the configuration.
 pub const HOLD_TTL_RANGE: RangeInclusive<Millis> = Millis::from_secs(1)..=Millis::from_mins(30);
 
-/// The most seats and area places in one hold that is paid online.
+/// The most seats and area places in one hold that a buyer chooses.
 pub const HOLD_ITEMS_MAX: u32 = 50;
 
-/// The most tickets of one order, which only a hold at the box office can have.
+/// The most tickets of one order, which only a hold at the box office or of a reservation can have.
 pub const ORDER_TICKETS_MAX: u32 = 200;
 
 /// The most seats that one command blocks or allocates.

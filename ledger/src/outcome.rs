@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::ids::{EventId, HoldId, KeyId, OrderId, UserId};
+use crate::ids::{EventId, HoldId, KeyId, OrderId, TicketId, UserId};
 use crate::model::bundles::Places;
 use crate::model::orders::{Confirmation, Exchange, ImportResult, IncludedFee, TaxRate};
 use crate::model::plan::{AreaIndex, SeatIndex};
@@ -546,6 +546,14 @@ pub enum SeatOutcome {
     Lent(#[n(0)] Option<Places>),
     #[n(13)]
     Imported(#[n(0)] ImportResult),
+    /// A ticket that is void, or has another holder, is in neither list.
+    #[n(14)]
+    Reissued {
+        #[n(0)]
+        changed: Vec<TicketId>,
+        #[n(1)]
+        refused: Vec<(TicketId, StateReason)>,
+    },
     /// Refused: nothing changed.
     #[n(8)]
     Rejected(#[n(0)] Rejection),

@@ -5,6 +5,7 @@ mod box_office;
 mod demand;
 mod hold_expiry;
 mod idempotent_retry;
+mod large_orders;
 pub mod moving_in;
 mod no_double_booking;
 mod presale;

@@ -323,7 +323,8 @@ fn unused_titles(sale: &EventSale) -> Vec<&'static str> {
         has_import |= order.import.is_some();
         has_fee |= order.fee.is_some();
     }
-    let of_imports = ["old_order", "imported"].into_iter().filter(|_| !has_import);
+    let of_imports =
+        ["old_order", "imported", "imported_refunded"].into_iter().filter(|_| !has_import);
     let of_fees = ["booking_fee", "booking_fee_tax", "booking_fee_tax_rate"];
     of_imports.chain(of_fees.into_iter().filter(|_| !has_fee)).collect()
 }

@@ -300,6 +300,9 @@ fn from_choice(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProb
                 TypeReason::TooMany => {
                     format!("The order has too many tickets of the type \"{name}\".")
                 }
+                TypeReason::NoCompanionSeat => {
+                    format!("\"{name}\" is only sold for a companion seat.")
+                }
                 TypeReason::Unaccompanied => format!(
                     "\"{name}\" is only sold together with a regular ticket that is worth \
                      its reduction."

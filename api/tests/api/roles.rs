@@ -141,6 +141,8 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/user/guest",
         "/user/guest/open",
         "/user/guest/erase",
+        "/user/guest/lookup",
+        "/ticket/check",
         "/user/{id}/erase",
         "/scan",
         "/event/{id}/scan/offline",

@@ -66,6 +66,7 @@ fn import_at(now: &str, bytes: &[u8], plan: &Plan, choices: Choices) -> Result<O
         price: TypePrice::Percent(5_000),
         per_order_max: None,
         is_accompanied: false,
+        is_for_companion_seats: None,
         gate_note: String::new(),
         is_active: true,
     };

@@ -136,7 +136,7 @@ impl AccountLedger {
         is_proved: bool,
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
-        let at = self.now.at;
+        let (at, level) = (self.now.at, self.level);
         let known = self.user(user).filter(|account| account.is_guest_link(token, at));
         let Account { email, joined, .. } = known.ok_or_else(|| not_found("link"))?;
         if joined.is_some() || self.emails.contains(&**email) || self.pointers.contains(&**email) {
@@ -147,6 +147,7 @@ impl AccountLedger {
             account.role = Role::Customer;
             account.email_confirmed = true;
             if is_proved {
+                account.forget_unproved_name(level);
                 account.prove();
             }
             account.sessions.clear();

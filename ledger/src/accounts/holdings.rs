@@ -151,10 +151,11 @@ impl AccountLedger {
                 continue;
             }
             let mut purchase = order.map(|order| self.purchase(user, order)).unwrap_or_default();
-            let is_reseated = self.queue_seat_change(run, &purchase);
+            let has_codes =
+                self.queue_seat_change(run, &purchase) || self.queue_new_codes(run, &purchase);
             let mut has_changed = false;
             for record in run {
-                has_changed |= self.put(&mut purchase, record, is_reseated);
+                has_changed |= self.put(&mut purchase, record, has_codes);
             }
             if has_changed {
                 take_new_prices(&mut purchase, run);
@@ -172,12 +173,12 @@ impl AccountLedger {
 
     /// Adds a record to its purchase and notifies its user, unless the same or a newer version is
     /// there. Returns whether it was added.
-    fn put(&mut self, purchase: &mut Purchase, record: &Delivery, is_reseated: bool) -> bool {
+    fn put(&mut self, purchase: &mut Purchase, record: &Delivery, has_codes: bool) -> bool {
         match record {
             Delivery::Ticket(new)
                 if purchase.ticket(new.id).is_none_or(|old| old.epoch < new.epoch) =>
             {
-                self.queue_notice(record, purchase, is_reseated);
+                self.queue_notice(record, purchase, has_codes);
                 self.index_offer(purchase.ticket(new.id), new);
                 purchase.put_ticket(new.clone());
                 true
@@ -185,7 +186,7 @@ impl AccountLedger {
             Delivery::Order(new)
                 if purchase.order.as_ref().is_none_or(|old| old.revision < new.revision) =>
             {
-                self.queue_notice(record, purchase, is_reseated);
+                self.queue_notice(record, purchase, has_codes);
                 purchase.order = Some(new.clone());
                 true
             }
@@ -197,7 +198,7 @@ impl AccountLedger {
             | Delivery::RenewalChanged { .. }
             | Delivery::Shortage { .. }
             | Delivery::ExchangeRefused { .. } => {
-                self.queue_notice(record, purchase, is_reseated);
+                self.queue_notice(record, purchase, has_codes);
                 false
             }
         }

@@ -203,6 +203,9 @@ pub enum NoticeKind {
     /// Staff send the user the tickets of an imported order. From feature level 3 on.
     #[n(51)]
     Imported(#[n(0)] OrderId),
+    /// Several of the user's tickets of this order have new codes. From feature level 4 on.
+    #[n(52)]
+    NewCodes(#[n(0)] OrderId),
 }
 
 /// What happened to a ticket, as in the [`NoticeKind`] of the same name.
@@ -221,6 +224,9 @@ pub enum TransferStep {
     Received,
     #[n(5)]
     NewCode,
+    /// The same for several seats of its order. From feature level 4 on.
+    #[n(6)]
+    NewCodes,
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -329,9 +335,33 @@ impl AccountLedger {
         reseated.is_some()
     }
 
+    /// Queues one notice if these records of a purchase give several tickets new codes, and returns
+    /// whether they do.
+    pub(super) fn queue_new_codes(&mut self, records: &[Delivery], known: &Purchase) -> bool {
+        let recoded = Vec::from_iter(records.iter().filter_map(|record| {
+            let Delivery::Ticket(new) = record else { return None };
+            let old = known.ticket(new.id).filter(|old| old.epoch < new.epoch);
+            (is_mailed(new) && has_new_code(old, new)).then_some(new)
+        }));
+        let Some(first) = recoded.first() else { return false };
+        let is_alike = |other: &&TicketRecord| other.all_dates == first.all_dates;
+        if third_level::mails_each_new_code(self.level)
+            || recoded.iter().all(|other| other.id == first.id)
+            || !recoded.iter().all(is_alike)
+        {
+            return false;
+        }
+        let news = match first.all_dates {
+            Some(_) => NoticeKind::AllDates(first.id, TransferStep::NewCodes),
+            None => NoticeKind::NewCodes(first.order),
+        };
+        self.queue(Notice { user: first.user, event: Some(first.event), news, to: None });
+        true
+    }
+
     /// Queues a notice if a record changes something in this purchase, and others if the offer or
-    /// code of a ticket changes. If `is_reseated`, the notice about the seats has the new codes.
-    pub(super) fn queue_notice(&mut self, record: &Delivery, known: &Purchase, is_reseated: bool) {
+    /// code of a ticket changes. If `has_codes`, a notice about the purchase has the new codes.
+    pub(super) fn queue_notice(&mut self, record: &Delivery, known: &Purchase, has_codes: bool) {
         let news = match *record {
             Delivery::Order(ref order) => {
                 if let Some(news) = of_order(known.order.as_ref(), order) {
@@ -349,7 +379,7 @@ impl AccountLedger {
                 if let Some(news) = of_ticket(old, ticket, known.order.is_some()) {
                     self.queue_about(ticket, ticket.all_dates, news, None);
                 }
-                return self.queue_offer_notice(old, ticket, is_reseated);
+                return self.queue_offer_notice(old, ticket, has_codes);
             }
             Delivery::SeatsHeld { hold, is_revoked: true, .. } => NoticeKind::SeatsRevoked(hold),
             Delivery::SeatsHeld { hold, .. } => NoticeKind::SeatsHeld(hold),
@@ -410,21 +440,14 @@ impl AccountLedger {
         &mut self,
         old: Option<&TicketRecord>,
         new: &TicketRecord,
-        is_reseated: bool,
+        has_codes: bool,
     ) {
         let role = new.all_dates;
-        if new.epoch > OFFER_EPOCH_MAX + u32::from(new.offer.is_none())
-            || role == Some(AllDates::Quiet)
-        {
+        if !is_mailed(new) {
             return;
         }
         let before = old.and_then(|old| old.offer.clone());
-        if old.is_some_and(|old| !old.moved && !old.void)
-            && !new.moved
-            && !new.void
-            && new.offer.is_none()
-            && !is_reseated
-        {
+        if has_new_code(old, new) && !has_codes {
             self.queue_about(new, role, NoticeKind::NewCode(new.id), None);
         }
         match (&new.offer, before) {
@@ -657,4 +680,16 @@ fn of_ticket(old: Option<&TicketRecord>, new: &TicketRecord, is_buyer: bool) -> 
         }
         _ => None,
     }
+}
+
+/// Whether a new offer or code of this ticket causes an e-mail.
+fn is_mailed(new: &TicketRecord) -> bool {
+    new.epoch <= OFFER_EPOCH_MAX + u32::from(new.offer.is_none())
+        && new.all_dates != Some(AllDates::Quiet)
+}
+
+/// Whether a ticket stays with its holder, and admits with the code of its `new` record.
+fn has_new_code(old: Option<&TicketRecord>, new: &TicketRecord) -> bool {
+    let is_held = |ticket: &TicketRecord| !ticket.moved && !ticket.void;
+    old.is_some_and(is_held) && is_held(new) && new.offer.is_none()
 }

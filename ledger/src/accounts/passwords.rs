@@ -77,7 +77,7 @@ impl AccountLedger {
             }
             PasswordCommand::Reset { request, token, hash } => {
                 self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
-                    let at = ledger.now.at;
+                    let (at, level) = (ledger.now.at, ledger.level);
                     let is_proof = !second_level::records_no_proof(ledger.level);
                     let done = ledger.end_access(user, None, true, changes, |account| {
                         if !account.resets.iter().any(|reset| reset.is_valid_for(*token, at)) {
@@ -86,6 +86,7 @@ impl AccountLedger {
                         account.password_hash.clone_from(hash);
                         account.email_confirmed = true;
                         if is_proof {
+                            account.forget_unproved_name(level);
                             account.prove();
                         }
                         Ok(())

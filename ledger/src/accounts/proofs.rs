@@ -17,8 +17,9 @@ use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
-use super::{Account, AccountLedger, Erasure, Pointer, not_found};
-use crate::command::ProofState;
+use super::{Account, AccountLedger, Erasure, Pointer, not_found, third_level};
+use crate::command::{ProofState, Role};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{SecretHash, UserId};
 use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection};
@@ -47,6 +48,17 @@ impl Account {
     pub(super) fn prove(&mut self) {
         self.email_confirmed = true;
         self.set_proved(true);
+    }
+
+    /// Call it before a link that proves the address sets the password. Until then, anybody may
+    /// have used that address, so its owner is asked for the name again.
+    pub(super) fn forget_unproved_name(&mut self, level: FeatureLevel) {
+        if self.role <= Role::Customer
+            && !self.is_proved()
+            && !third_level::keeps_unproved_names(level)
+        {
+            self.name.clear();
+        }
     }
 
     /// Call it before the account leaves its address.

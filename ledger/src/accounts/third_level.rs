@@ -7,3 +7,13 @@ use crate::feature_level::FeatureLevel;
 pub(super) fn tells_only_owners_of_webhooks(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::FOURTH
 }
+
+/// Whether each ticket of an order that gets a new code has an e-mail of its own.
+pub(super) fn mails_each_new_code(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::FOURTH
+}
+
+/// Whether an account keeps a name that somebody has typed before the owner proved the address.
+pub(super) fn keeps_unproved_names(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::FOURTH
+}

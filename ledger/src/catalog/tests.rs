@@ -88,6 +88,7 @@ fn free_type(name: &str) -> TicketType {
         price,
         per_order_max: None,
         is_accompanied: false,
+        is_for_companion_seats: None,
         gate_note: String::new(),
         is_active: true,
     }

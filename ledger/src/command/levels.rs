@@ -7,12 +7,12 @@
 
 use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, BundleAction, CatalogCommand,
-    ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, ImportAction,
+    Choice, ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, ImportAction,
     IncidentKind, KeyCommand, OrderRecord, PasswordCommand, PaymentCommand, QueueCommand,
-    ReservationAction, SaleAction, Scope, SeatCommand, SessionCommand,
+    ReservationAction, SaleAction, SaleTerms, Scope, SeatCommand, SessionCommand,
 };
 use crate::feature_level::FeatureLevel;
-use crate::limits::BLOCK_SEATS_MAX;
+use crate::limits::{BLOCK_SEATS_MAX, HOLD_ITEMS_MAX};
 use crate::model::backup::BackupCommand;
 use crate::model::bundles::BundleTerms;
 use crate::model::members::MemberCommand;
@@ -42,6 +42,17 @@ fn is_large(bundle: &BundleTerms) -> bool {
     bundle.places.seats.len() > BLOCK_SEATS_MAX
 }
 
+/// Whether it has more places than level 3 allows for the link of a reservation.
+fn exceeds_hold(choice: &Choice) -> bool {
+    let Choice::Chosen { seats, areas } = choice else { return false };
+    let places = areas.iter().map(|(_, count)| u64::from(*count)).sum::<u64>();
+    seats.len() as u64 + places > HOLD_ITEMS_MAX.into()
+}
+
+fn ties_type(terms: &SaleTerms) -> bool {
+    terms.ticket_types.iter().any(|one| one.is_for_companion_seats.is_some())
+}
+
 fn is_reworded(question: &Question) -> bool {
     question.first_label.is_some()
 }
@@ -51,6 +62,12 @@ levels!(SeatCommand {
     2: PlanChunk CreateEvent SetTerms SetPolicy SetDates Reprice SetCapacity SetTypes Hold Extend
        Release PayBegin PayFail PayUnknown Confirm Captured Void OutboxAck ExpireReservations;
 } else {
+    Self::Hold { choice, bounds, .. } if bounds.is_by_link() && exceeds_hold(choice) => {
+        FeatureLevel::FOURTH
+    }
+    Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. } if ties_type(terms) => {
+        FeatureLevel::FOURTH
+    }
     Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
     Self::PayFail { code, .. } if code == failure::METHODS_CHANGED => FeatureLevel::FOURTH,
     Self::Confirm { tender: Some(Tender::Imported), .. } => FeatureLevel::THIRD,
@@ -101,6 +118,7 @@ levels!(CatalogCommand {
     2: PlanChunk PutVenue PutPerformer PutEvent DeleteEvent Provisioned Summaries Exported
        MarkNotified Views PaymentCursor RotateKey ChangeBrand ChangeGate;
 } else {
+    Self::PutEvent { event, .. } if ties_type(&event.terms) => FeatureLevel::FOURTH,
     Self::PutEvent { event, .. } if event.questions().iter().any(is_reworded) => {
         FeatureLevel::THIRD
     }
@@ -131,6 +149,7 @@ levels!(ReservationAction { 2: Create Release; 3: Extend; });
 levels!(TicketAction {
     2: SetGate SetGateSections AddScanner Scan UndoScan Offer Withdraw Claim Decline Reissue
        ChangeSeats EraseReasons;
+    4: ReissueAll;
 } else {
     Self::Scan(scan) if scan.shared_code.is_some() => FeatureLevel::FOURTH,
 });

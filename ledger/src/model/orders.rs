@@ -41,7 +41,7 @@ pub(crate) use causes::Earlier;
 pub use dashboard::DashboardMatch;
 pub(crate) use dispute::is_rate_difference;
 pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
-pub use earned::EarnedShare;
+pub use earned::{EarnedShare, Settlement};
 pub use exchange::{
     EXCHANGES_MAX, Exchange, ExchangeState, ExchangeTerms, RefundFees, SEAT_CHANGES_MAX,
 };
@@ -500,6 +500,11 @@ impl Order {
             return Some(Tender::Bundle);
         }
         self.in_person.as_ref().map(|sale| sale.tender).or(self.online_tender)
+    }
+
+    /// Whether a seller has taken its money here. An imported order has `in_person` too.
+    pub fn is_sold_at_counter(&self) -> bool {
+        self.in_person.as_ref().is_some_and(|sale| sale.tender.is_in_person())
     }
 
     /// Whether its payment is too old for the provider to refund it.

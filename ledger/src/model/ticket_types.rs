@@ -45,6 +45,9 @@ pub struct TicketType {
     /// Whether it can be chosen. Holds and tickets keep a type that is switched off.
     #[n(5)]
     pub is_active: bool,
+    /// `Some(true)` if buyers get it only for a companion seat. From feature level 4 on.
+    #[n(6)]
+    pub is_for_companion_seats: Option<bool>,
 }
 
 /// How the price of a type follows from the price of the seat.
@@ -83,6 +86,8 @@ pub enum TypeReason {
     TooMany,
     #[n(1)]
     Unaccompanied,
+    #[n(2)]
+    NoCompanionSeat,
 }
 
 impl TypeNumber {

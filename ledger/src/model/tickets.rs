@@ -365,6 +365,17 @@ pub enum TicketAction {
         #[n(2)]
         all_dates: Option<AllDates>,
     },
+    /// The same for several tickets of one order, whose holder gets one e-mail. Those that refuse
+    /// are skipped. From feature level 4 on.
+    #[n(11)]
+    ReissueAll {
+        #[n(0)]
+        tickets: Vec<TicketId>,
+        #[n(1)]
+        user: UserId,
+        #[n(2)]
+        all_dates: Option<AllDates>,
+    },
     /// Move unused tickets, all or none. Each gets a new code. No money moves.
     #[n(9)]
     ChangeSeats(#[n(0)] SeatChange),

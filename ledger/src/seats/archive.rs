@@ -95,6 +95,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | TicketAction::Withdraw { .. }
             | TicketAction::Claim { .. }
             | TicketAction::Reissue { .. }
+            | TicketAction::ReissueAll { .. }
             | TicketAction::ChangeSeats(_)
             | TicketAction::Decline { .. }
             | TicketAction::EraseReasons { .. } => false,

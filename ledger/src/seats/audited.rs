@@ -6,8 +6,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::SeatLedger;
 use super::validate::event_of;
+use super::{SeatLedger, third_level};
 use crate::audit::{AuditAction, Trail, Trails};
 use crate::command::{
     ArchiveCommand, Audited, BundleAction, ImportAction, PaymentCommand, QueueCommand,
@@ -61,9 +61,13 @@ impl SeatLedger {
     /// coordinators.
     fn is_counter_refund(&self, command: &SeatCommand, outcome: &SeatOutcome) -> bool {
         let SeatOutcome::Voided { order, .. } = outcome else { return false };
-        event_of(command)
-            .and_then(|event| self.event(event)?.order_ref(*order))
-            .is_some_and(|order| order.in_person.is_some())
+        event_of(command).and_then(|event| self.event(event)?.order_ref(*order)).is_some_and(
+            |order| {
+                order.is_sold_at_counter()
+                    || (order.import.is_some()
+                        && third_level::audits_imports_as_counter_sales(self.feature_level))
+            },
+        )
     }
 }
 
@@ -119,7 +123,7 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
         }
         SeatCommand::Import { event, action } => import_details(*event, action, outcome)?,
         SeatCommand::Payment(command) => payment_details(command, outcome)?,
-        SeatCommand::Ticket { event, action, .. } => ticket_details(*event, action)?,
+        SeatCommand::Ticket { event, action, .. } => ticket_details(*event, action, outcome)?,
         SeatCommand::Queue(command) => {
             (AuditAction::QueueChanged, text(command.event()), queue_detail(command)?)
         }
@@ -199,7 +203,7 @@ fn import_details(event: EventId, action: &ImportAction, outcome: &SeatOutcome) 
     result.has_effect().then(|| (AuditAction::OrdersImported, text(event), detail))
 }
 
-fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
+fn ticket_details(event: EventId, action: &TicketAction, outcome: &SeatOutcome) -> Option<Details> {
     let changed = |gate: &str, change: GateChange| {
         (AuditAction::GateChanged, text(event), change.describe(gate))
     };
@@ -223,6 +227,13 @@ fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
         }
         TicketAction::Reissue { ticket, .. } => {
             (AuditAction::CodeReplaced, text(*ticket), String::new())
+        }
+        TicketAction::ReissueAll { .. } => {
+            let SeatOutcome::Reissued { changed, .. } = outcome else {
+                return None;
+            };
+            let order = order_of(*changed.first()?).0;
+            (AuditAction::CodeReplaced, text(order), format!("{} tickets", changed.len()))
         }
         TicketAction::Scan(_)
         | TicketAction::Offer { .. }

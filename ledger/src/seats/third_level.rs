@@ -17,3 +17,8 @@ pub(super) fn adds_to_waiting_refunds(feature_level: FeatureLevel) -> bool {
 pub(super) fn keeps_imported_buyers_and_prices(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::FOURTH
 }
+
+/// Whether the refund of an imported order is in the audit trail of the counter.
+pub(super) fn audits_imports_as_counter_sales(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::FOURTH
+}

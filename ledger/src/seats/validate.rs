@@ -90,7 +90,8 @@ pub(crate) fn check(
             check_reserved_hold(bounds, choice, is_plain, feature_level)?;
             check_hold_slot(*event, *hold)?;
             promo.as_deref().map_or(Ok(()), |code| promos::check_code("/promo", code))?;
-            check_choice(choice, sale, if bounds.is_in_person { most } else { HOLD_ITEMS_MAX })
+            let is_by_staff = bounds.is_in_person || bounds.reservation.is_some();
+            check_choice(choice, sale, if is_by_staff { most } else { HOLD_ITEMS_MAX })
         }
         SeatCommand::Extend { event, hold, .. }
         | SeatCommand::Release { event, hold, .. }
@@ -300,6 +301,7 @@ fn check_ticket(
                 most,
             );
         }
+        TicketAction::ReissueAll { tickets, .. } => return check_tickets(tickets, most),
         TicketAction::EraseReasons { order } => return check_order_slot(event, *order),
         TicketAction::AddScanner { gate, .. } => return check_gate(gate),
         TicketAction::SetGateSections { gate, sections } => {

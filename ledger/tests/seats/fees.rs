@@ -2,6 +2,7 @@
 //!
 //! - `fee h1` and `fee o1` show the fee that a hold or an order includes, and each rate's tax.
 //! - `split [o1]` divides the net amount of the event, or of one order, into the fee and the rest.
+//! - `settlement` divides it into what is earned, owed and written off.
 //! - `rates` is the report by tax rate, and `months` the same for months of 1,000 s.
 //! - `journal [month=1]` lists the lines of all months, or of one.
 //! - `moved o1 0` is what the order's first refund moved when it was made.
@@ -31,6 +32,12 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
             let (net, fee, fee_tax) = (sums.net(), sums.fee(), sums.fee_tax());
             let tax = sums.tax - fee_tax;
             vec![format!("net={net} fee={fee} rest={} tax={tax}+{fee_tax}", net - fee)]
+        }
+        "settlement" => {
+            let it = sale.report(month_of).settlement;
+            let earned =
+                format!("fee={} share={} tax={}", it.fee, it.artist_share, it.artist_share_tax);
+            vec![format!("{earned}+{} owed={} written_off={}", it.fee_tax, it.owed, it.written_off)]
         }
         "rates" => sale.report(month_of).by_tax_rate.into_iter().map(at_rate).collect(),
         "months" => {

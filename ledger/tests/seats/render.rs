@@ -166,6 +166,11 @@ pub fn reply(sale: &EventSale, reply: &Reply<SeatOutcome>) -> String {
             )
         }
         SeatOutcome::Ticket(done) => ticket(done),
+        SeatOutcome::Reissued { changed, refused } => {
+            let refused = refused.iter().map(|(id, why)| format!("{}={why:?}", ticket_name(*id)));
+            let all = Vec::from_iter(changed.iter().map(|id| ticket_name(*id)).chain(refused));
+            format!("reissued [{}]", all.join(" "))
+        }
         SeatOutcome::Joined { first, early } => {
             format!("joined from {first}{}", if *early { "" } else { " late" })
         }

@@ -717,6 +717,10 @@ fn give(words: &Words<'_>) -> TicketAction {
         "offer" => {
             TicketAction::Offer { ticket, user, to: email("to"), is_silent: false, all_dates }
         }
+        "reissue" if words.plain.len() > 2 => {
+            let tickets = words.plain[1..].iter().map(|name| ticket_id(name)).collect();
+            TicketAction::ReissueAll { tickets, user, all_dates }
+        }
         "reissue" => TicketAction::Reissue { ticket, user, all_dates },
         "withdraw" => TicketAction::Withdraw { ticket, user, all_dates },
         _ => TicketAction::Claim { ticket, user, email: email("email"), all_dates },

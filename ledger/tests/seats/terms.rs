@@ -111,6 +111,7 @@ pub fn ticket_type(text: &str) -> TicketType {
             .find_map(|part| part.strip_prefix("max"))
             .map(|most| most.parse().unwrap()),
         is_accompanied: parts.contains(&"accompanied"),
+        is_for_companion_seats: parts.contains(&"companion").then_some(true),
         gate_note: String::new(),
         is_active: !parts.contains(&"off"),
     }

@@ -149,6 +149,9 @@ pub fn render(
         NoticeKind::SeatsChanged(order) => {
             with_places(texts, "seats-changed", event, &ledger.tickets_in(notice.user, order))
         }
+        NoticeKind::NewCodes(order) => {
+            with_places(texts, "new-codes", event, &ledger.tickets_in(notice.user, order))
+        }
         NoticeKind::Imported(order) => {
             with_places(texts, "imported", event, &ledger.tickets_in(notice.user, order))
         }
@@ -217,6 +220,7 @@ pub fn organiser_message(texts: &Texts, view: &EventView, news: &NoticeKind) -> 
         | NoticeKind::Received(_)
         | NoticeKind::SeatsChanged(_)
         | NoticeKind::Imported(_)
+        | NoticeKind::NewCodes(_)
         | NoticeKind::NewCode(_) => &view.event.announcement,
         _ => "",
     };
@@ -474,7 +478,21 @@ pub fn ordered(
     event: &EventView,
     order: &OrderRecord,
 ) -> String {
-    let OrderRecord { id, user, discount, receipt, confirmed_at, currency, .. } = *order;
+    let OrderRecord { id, receipt, confirmed_at: at, .. } = *order;
+    let day = texts.day(at, event.event.past_zone_at(at).unwrap_or(&event.venue.time_zone));
+    let args = args!(receipt = receipt.to_string(), day, order = id.to_string());
+    format!("{}\n\n{}", purchase(texts, ledger, event, order), texts.format("receipt", &args))
+}
+
+/// The event, tickets and prices of an order. An imported one has no more: its receipt, with the
+/// day of the purchase, is that of the other system.
+pub fn purchase(
+    texts: &Texts,
+    ledger: &AccountLedger,
+    event: &EventView,
+    order: &OrderRecord,
+) -> String {
+    let OrderRecord { id, user, discount, currency, .. } = *order;
     let money = |amount| texts.money(Money { amount, currency });
     let line =
         |ticket: &TicketRecord| format!("{}: {}", place(texts, event, ticket), money(ticket.price));
@@ -494,15 +512,7 @@ pub fn ordered(
     lines.push(amounts::total(texts, order));
     lines
         .extend((discount > 0).then(|| texts.format("discount", &args!(amount = money(discount)))));
-    let day = texts.day(
-        confirmed_at,
-        event.event.past_zone_at(confirmed_at).unwrap_or(&event.venue.time_zone),
-    );
-    format!(
-        "{}\n\n{}",
-        lines.join("\n"),
-        texts.format("receipt", &args!(receipt = receipt.to_string(), day, order = id.to_string()))
-    )
+    lines.join("\n")
 }
 
 /// Whether e-mails about an offer may quote what its account typed. Anybody can register with any

@@ -24,7 +24,7 @@ pub fn has_paid(ledger: &AccountLedger, account: &Account) -> bool {
 /// Whether a stranger can cause this e-mail with a request that is not charged for it. `sold` is
 /// the order of a refund.
 pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool {
-    use TransferStep::{Given, NewCode, OfferExpired, OfferWithdrawn, Offered, Received};
+    use TransferStep::{Given, NewCode, NewCodes, OfferExpired, OfferWithdrawn, Offered, Received};
     match news {
         NoticeKind::Refunded { .. } => sold
             .and_then(|sold| sold.refunds.last())
@@ -34,7 +34,8 @@ pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool
         NoticeKind::OfferWithdrawn(_)
         | NoticeKind::OfferExpired(_)
         | NoticeKind::OfferDeclined(_)
-        | NoticeKind::AllDates(_, OfferWithdrawn | OfferExpired | NewCode)
+        | NoticeKind::AllDates(_, OfferWithdrawn | OfferExpired | NewCode | NewCodes)
+        | NoticeKind::NewCodes(_)
         | NoticeKind::NewCode(_) => role != Role::Guest,
         // A guest gets a second session only with their link.
         NoticeKind::AccessEnded(ended) => role == Role::Guest && ended.sessions <= 1,

@@ -10,6 +10,7 @@ pub mod amounts;
 pub mod checklist;
 mod descriptions;
 mod events;
+mod long_values;
 mod parts;
 mod paypal;
 mod reading;
@@ -368,19 +369,15 @@ impl PaymentProvider for StripeProvider {
         let id = refund.id.to_string();
         let amount = amounts::write(refund.amount);
         let tickets = refund.tickets.iter().map(u16::to_string).collect::<Vec<_>>().join(",");
-        let parts = refund.parts.as_deref().map(parts::write);
+        let parts = refund.parts.as_deref().map(parts::write).unwrap_or_default();
+        let lists = [long_values::write("tickets", &tickets), long_values::write("parts", &parts)];
         let metadata = self.metadata(refund.origin);
         let mut form = vec![
             ("payment_intent", refund.reference),
             ("amount", &amount),
             ("metadata[refund]", &id),
         ];
-        form.extend(
-            (1..=METADATA_MAX)
-                .contains(&tickets.len())
-                .then_some(("metadata[tickets]", tickets.as_str())),
-        );
-        form.extend(parts.as_deref().map(|parts| ("metadata[parts]", parts)));
+        form.extend(lists.iter().flatten().map(|(name, value)| (name.as_str(), value.as_str())));
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         let try_number = (refund.try_number > 0).then(|| refund.try_number.to_string());
         form.extend(try_number.as_deref().map(|number| ("metadata[try]", number)));

@@ -3,6 +3,7 @@
 pub mod event_input;
 pub mod events;
 mod import;
+mod lasting_blocks;
 pub mod provisioning_worker;
 mod reads;
 mod search;

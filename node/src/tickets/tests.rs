@@ -108,6 +108,7 @@ pub fn child_ticket() -> (TicketRecord, Event) {
         price: TypePrice::Percent(5_000),
         per_order_max: None,
         is_accompanied: false,
+        is_for_companion_seats: None,
         gate_note: String::new(),
         is_active: true,
     });

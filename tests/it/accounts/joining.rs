@@ -14,6 +14,7 @@ use crate::archive::{archive, move_start};
 use crate::cluster::old_levels::{RAISE, unpack};
 use crate::corpus::text;
 use crate::payments::exchange::{buy, reaches};
+use crate::payments::questions::{column, csv};
 use crate::payments::seat_change::change_seats;
 
 /// Each of the two nodes has one event group and one user group.
@@ -255,4 +256,27 @@ async fn an_account_has_the_archived_orders_of_its_guests() {
 
 fn token_of(link: &Value) -> &str {
     link["token"].as_str().expect("a token")
+}
+
+#[tokio::test]
+async fn staff_have_the_present_address_and_no_ticket_is_left_at_a_former_one() {
+    let (cluster, staff) = (crate::shared::cluster(), crate::shared::coordinator());
+    let visitor = cluster.anonymous_client(2);
+    let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
+    let [work, private] = ["work", "private"].map(new_email);
+    let kay = register(&visitor, &work, PASSWORD).await;
+    people::confirm(cluster, &kay, &work).await;
+    let guest = people::guest(&visitor, &work).await;
+    let path = format!("/order/{}", id(&shop::buy(&guest, &event, 0).await));
+    wait_for_tickets(&kay, 1).await;
+    people::confirm(cluster, &kay, &private).await;
+
+    assert_eq!(staff.get(&path).await.expect(200)["buyer"]["email"], private);
+    assert_eq!(column(&csv(&staff, &event, "order").await, "email"), [private.as_str()]);
+    for path in [path.as_str(), "/user", "/user/ticket"] {
+        assert!(!guest.get(path).await.text.contains(&private), "{path}");
+    }
+    let kay = as_person(&visitor, &log_in(&visitor, &private, PASSWORD).await.expect(201));
+    let erase = kay.request("DELETE", "/user").json(&json!({"password": PASSWORD}));
+    assert_eq!(kay.send(erase).await.expect("a response").expect(409)["reason"], "tickets");
 }

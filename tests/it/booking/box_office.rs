@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use crate::accounts::audit::entries;
 use crate::catalog::corrections::change;
+use crate::payments::questions::{column, csv};
 use crate::shared::{buyer, cluster, coordinator};
 
 /// An event of 8 seats at 20.00 with 19 % tax, whose doors are open.
@@ -275,7 +276,7 @@ async fn the_books_show_each_tax_rate_and_cash_that_nobody_collects() {
         let sold = export(&staff, &format!("/event/{event}/order?q={}", id(order))).await;
         let month = &sold[0][2][..7];
         let rows = export(&staff, &format!("/takings?month={month}&separator=semicolon")).await;
-        let is_line = |row: &Vec<String>| row[0].contains(&event) && row.join(",").ends_with(line);
+        let is_line = |row: &Vec<String>| row[0].contains(&event) && row.join(",").contains(line);
         assert!(rows.iter().any(is_line), "{rows:?}");
     }
     let _ = staff.post(&format!("/order/{}/refund", id(&first)), &json!({})).await.expect(201);
@@ -399,4 +400,23 @@ async fn the_refund_of_the_largest_order_has_a_quote() {
     let options =
         staff.get(&format!("/order/{}/options?tickets={tickets}", shop::id(&order))).await;
     assert_eq!(options.expect(200)["refund"]["amount"], 400_000);
+}
+
+#[tokio::test]
+async fn a_refunded_ticket_has_no_fee_in_the_export_and_a_debt_is_not_settled() {
+    let staff = coordinator();
+    let more = json!({"booking_fee": {"fixed": 400}});
+    let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(2).priced(4_000) }).await;
+    let order = sell(&staff, &event, &[0, 1], json!({"in_person": "cash"})).await;
+    let first = json!({"tickets": [order["tickets"][0]]});
+    let _ = staff.post(&format!("/order/{}/refund", id(&order)), &first).await.expect(201);
+    assert_eq!(column(&csv(&staff, &event, "ticket").await, "booking_fee"), ["0.00", "4.00"]);
+
+    let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
+    let parts = shop::eventually("the debt", TIMEOUT, async || {
+        let parts = staff.get(&format!("/event/{event}/report")).await.body["settlement"].take();
+        (parts["owed"] == 4_000).then_some(parts)
+    });
+    let parts = parts.await;
+    assert_eq!([&parts["artist_share"], &parts["booking_fee"]], [0, 0]);
 }

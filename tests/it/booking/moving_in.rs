@@ -17,7 +17,7 @@ use boxoffice_tests::shop::{self, Terms, eventually, id};
 use serde_json::{Value, json};
 
 use crate::bundles::Season;
-use crate::payments::questions::csv;
+use crate::payments::questions::{column, csv};
 use crate::shared::{buyer, cluster, coordinator, own_cluster};
 use crate::tickets::scan::{SOON, at_second, refused, scan_body};
 
@@ -252,6 +252,22 @@ async fn a_season_card_admits_once_at_each_open_date_and_a_retry_uses_no_other()
     scan(&staff, None, "3", &card).await.problem(409, "ticket_refused");
     let other = tonight(&staff, 1, json!({})).await;
     refused(scan(&staff, Some(&other), "4", &card).await, "wrong_event");
+}
+
+#[tokio::test]
+async fn only_a_coordinator_pays_back_an_imported_order_and_its_export_has_that() {
+    let (staff, seller) = (coordinator(), cluster().client(1, Role::Seller));
+    let event = tonight(&staff, 2, json!({})).await;
+    let rows = "A,1,paid,,,1,1,39,\nB,1,paid,,,1,2,20,\n";
+    import(&staff, &event, "dry_run=false", rows).await.expect(200);
+    let refund = async |by: &Client, number: &str, body: Value| {
+        let order = id(&orders(&staff, &event, number).await[0]);
+        by.post(&format!("/order/{order}/refund"), &body).await.status
+    };
+    assert_eq!(refund(&seller, "A", json!({})).await, 403);
+    assert_eq!(refund(&seller, "A", json!({"amount": 100, "reason": "ill"})).await, 403);
+    assert_eq!(refund(&staff, "A", json!({})).await, 201);
+    assert_eq!(column(&csv(&staff, &event, "order").await, "imported_refunded"), ["0.00", "39.00"]);
 }
 
 #[tokio::test]

@@ -3,6 +3,7 @@
 
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
+use serde_json::json;
 
 use crate::shared::{buyer, cluster, coordinator};
 
@@ -129,4 +130,24 @@ async fn earlier_seat_maps_are_the_same_on_every_node() {
         .get(&format!("/event/{event}/seat?as_of={first}&consistency=local"))
         .await
         .problem(422, "validation_failed");
+}
+
+#[tokio::test]
+async fn a_copy_has_the_blocks_of_its_series_but_not_those_of_one_evening() {
+    let staff = coordinator();
+    let more = json!({"series": new_key()});
+    let first = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(3) }).await;
+    let copy = async || {
+        let body =
+            json!({"copy_of": first, "starts_at": shop::in_an_hour(), "allow_overlap": true});
+        shop::id(&staff.post("/event", &body).await.expect(201))
+    };
+    let block = async |seat: u32, reason: &str| {
+        let body = json!({"seats": [seat], "action": "block", "reason": reason});
+        let _ = staff.post(&format!("/event/{first}/block"), &body).await.expect(200);
+    };
+    block(0, "The mixing desk.").await;
+    copy().await;
+    block(1, "A camera.").await;
+    assert_eq!(shop::seat_states(&staff, &copy().await, 3).await, [3, 0, 0]);
 }

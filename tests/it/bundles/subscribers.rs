@@ -87,6 +87,21 @@ async fn a_seller_moves_a_subscriber_for_one_date_and_replaces_a_code() {
 }
 
 #[tokio::test]
+async fn new_codes_for_several_seats_on_all_dates_are_one_e_mail() {
+    let staff = coordinator();
+    let season = Season::on_sale(&staff).await;
+    let (ada, address) = people::confirmed(cluster(), &cluster().anonymous_client(1), "ada").await;
+    let order = buy(&ada, &season.bundle, &json!({"seats": [0, 1]})).await;
+    tickets_for_seat(&season, &ada, 1).await;
+    let body = json!({"tickets": order["tickets"], "all_dates": true});
+    let done = staff.post(&format!("/order/{}/reissue", id(&order)), &body).await.expect(200);
+    assert_eq!((done["changed"].as_array().map(Vec::len), &done["skipped"]), (Some(6), &json!([])));
+    email(&address, "Several of your seats").await;
+    let mailed = cluster().emails_to(&address);
+    assert_eq!(mailed.iter().filter(|text| text.contains("new QR code")).count(), 1);
+}
+
+#[tokio::test]
 async fn a_seat_is_given_away_for_the_season_with_one_e_mail_to_each_side() {
     let staff = coordinator();
     let season = Season::on_sale(&staff).await;
@@ -175,8 +190,9 @@ async fn a_date_that_refuses_is_skipped_and_listed() {
     let transfer = format!("/user/ticket/{}/transfer?all_dates=true", text(&order["tickets"][0]));
     let all = ada.post(&transfer, &json!({"to": friend})).await.expect(201)["all_dates"].take();
     assert_eq!(each(&all["changed"], "event"), json!([dates[1], dates[0]]));
-    let skipped =
-        json!({"ticket": tickets[2]["id"], "event": dates[2], "reason": "transfers_closed"});
+    let skipped = json!({
+        "ticket": tickets[2]["id"], "event": dates[2], "position": 1, "reason": "transfers_closed",
+    });
     assert_eq!(all["skipped"], json!([skipped]));
     email(&friend, "The Season").await;
 

@@ -50,7 +50,7 @@ async fn a_fee_is_on_the_receipt_in_the_reports_and_in_the_journal() {
     let rates = [0, 1].map(|at| &report["by_tax_rate"][at]["takings"]["net"]);
     assert_eq!(rates, [4_000, 400]);
     assert!(csv(&staff, &event, "order").await.contains(",4.00,0.64,19%"));
-    assert_eq!(csv(&staff, &event, "ticket").await.matches(",4.00\r\n").count(), 2);
+    assert_eq!(csv(&staff, &event, "ticket").await.matches(",4.00\r\n").count(), 1);
 
     let day = report["by_day"][0]["key"].as_str().expect("the day of the sale");
     let path = format!("/journal?month={}&series=books", &day[..7]);

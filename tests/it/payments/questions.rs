@@ -54,6 +54,15 @@ pub async fn csv(staff: &Client, event: &str, records: &str) -> String {
     staff.send(request.header("Accept", "text/csv")).await.expect("a response").text
 }
 
+/// The cells of an export under a heading, sorted. No cell may have a comma.
+pub fn column(csv: &str, heading: &str) -> Vec<String> {
+    let mut rows = csv.lines().map(|line| Vec::from_iter(line.split(',')));
+    let at = rows.next().and_then(|header| header.iter().position(|own| *own == heading));
+    let mut cells = Vec::from_iter(rows.map(|row| row[at.expect(heading)].to_owned()));
+    cells.sort();
+    cells
+}
+
 async fn scan(staff: &Client, event: &str, ticket: &Value) -> Value {
     let body = json!({"event": event, "gate": "North", "nonce": new_key(), "ticket": ticket});
     staff.post("/scan", &body).await.expect(200)

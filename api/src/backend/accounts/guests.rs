@@ -18,6 +18,14 @@ pub trait Guests: Send + Sync + 'static {
     ) -> BackendResult<OpenedSession>;
     /// Opens a session of the guest for whom a link was mailed.
     async fn open_guest_link(&self, cx: Context, token: &str) -> BackendResult<OpenedSession>;
+    /// The address of the guest whose tickets a mailed link opens. `None` if the caller has those
+    /// tickets, even if the link has stopped working.
+    async fn other_guest_of_link(
+        &self,
+        cx: Context,
+        caller: Caller,
+        token: &str,
+    ) -> BackendResult<Option<String>>;
     /// Turns a guest into a customer with a password, given the token of a mailed link. Refused if
     /// the e-mail address has an account.
     async fn claim_guest(

@@ -242,6 +242,7 @@ pub trait Identity: Send + Sync + 'static {
         &self,
         email: String,
         purpose: LinkPurpose,
+        guest: Option<UserId>,
         from: Option<std::net::IpAddr>,
     );
     /// Sets a new password, given the token of a mailed link. Returns the new device credential.

@@ -36,6 +36,8 @@ pub trait Tickets: Send + Sync + 'static {
         caller: Caller,
         ticket: TicketId,
     ) -> BackendResult<Read<TicketView>>;
+    /// The tickets of those codes that are known to admit no more.
+    async fn outdated_codes(&self, cx: Context, codes: &[String]) -> BackendResult<Vec<TicketId>>;
     /// One ticket of the caller as a drawing. Refused unless it is valid for entry.
     async fn draw_ticket(
         &self,

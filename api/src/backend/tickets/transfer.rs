@@ -41,6 +41,8 @@ pub struct AllDatesView {
 pub struct DateTicketView {
     pub ticket: Text<TicketId>,
     pub event: Text<EventId>,
+    /// In its order's `tickets`, from 1. A seat of a bundle has the same one on all dates.
+    pub position: u16,
     /// Why it was skipped.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<Named<StateReason>>,
@@ -72,6 +74,13 @@ pub trait Transfers: Send + Sync + 'static {
         write: WriteContext,
         target: TicketTarget,
     ) -> BackendResult<Written<Changed<()>>>;
+    /// The same for several tickets of one order, with one e-mail for each holder.
+    async fn replace_codes(
+        &self,
+        write: WriteContext,
+        tickets: Vec<TicketId>,
+        is_for_all_dates: bool,
+    ) -> BackendResult<Written<AllDatesView>>;
     /// Withdraws an offer of the caller.
     async fn withdraw_offer(
         &self,

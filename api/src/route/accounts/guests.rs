@@ -7,15 +7,15 @@ use axum::http::{HeaderMap, StatusCode};
 use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::sessions::{SessionOut, session_response, visitor};
 use super::users::{check_new_password, email_field};
 use crate::backend::{Caller, Context};
 use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Path};
-use crate::endpoint::response::{HttpResult, JsonResult, NoContent};
-use crate::endpoint::{ADMIN, Charge, NO_SCOPE, PUBLIC, Routes};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::{ADMIN, Charge, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{
     EmailTaken, ErasureRefused, LinkExpired, NotFound, VersionMismatch, WrongState,
@@ -50,6 +50,15 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"token": "from-the-link"}))
         .response(201, "The guest session.")
         .header("Set-Cookie", true)
+        .problems(&[LinkExpired]);
+    routes
+        .post("/user/guest/lookup", GUEST, NO_SCOPE, look_up)
+        .no_idempotency_key()
+        .charges(&[])
+        .summary("lookUpGuestLink", "Ask whose tickets a link opens")
+        .description("Ask before `openGuestLink`, whose session replaces the caller's.")
+        .request(json!({"token": "from-the-link"}))
+        .response(200, "Whose the tickets are. A link to the caller's own never expires here.")
         .problems(&[LinkExpired]);
     routes
         .post("/user/guest/claim", PUBLIC, NO_SCOPE, claim)
@@ -117,6 +126,26 @@ async fn open_link(
     Ok(session_response(&app, &opened, body.refresh, None)?.status(StatusCode::CREATED))
 }
 
+#[derive(Serialize, JsonSchema)]
+struct GuestLinkOut {
+    #[schemars(extend("const" = "guest_link"))]
+    object: &'static str,
+    in_account: bool,
+    /// The address of the link's guest, unless `in_account`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    email: Option<String>,
+}
+
+async fn look_up(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Json(body): Json<GuestTokenBody>,
+) -> JsonResult<GuestLinkOut> {
+    let email = app.backend.other_guest_of_link(cx, caller, &body.token).await?;
+    Ok(JsonResponse::new(GuestLinkOut { object: "guest_link", in_account: email.is_none(), email }))
+}
+
 async fn claim(
     State(app): State<App>,
     write: AnonymousWrite,
@@ -178,7 +207,7 @@ struct GuestClaimBody {
     password: String,
 }
 
-/// Body of `POST /user/guest/erase`.
+/// Body of `POST /user/guest/erase` and `POST /user/guest/lookup`.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct GuestTokenBody {

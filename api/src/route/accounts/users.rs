@@ -218,13 +218,14 @@ async fn request_reset(
     let mut check = Check::default();
     let email = email_field(&mut check, &body.email);
     let purpose = check.variant("/purpose", body.purpose).unwrap_or(LinkPurpose::Password);
+    let guest = body.guest.and_then(|id| check.id("/guest", &id));
     check.done()?;
     app.limits.mail_for("reset", &email, from)?;
     app.limits.proofs.mailed(&email, from);
     // If others have just requested links for this address and purpose, the link in those e-mails
     // is still valid.
     if app.limits.mail(&format!("{purpose:?} {email}")).is_ok() {
-        app.backend.request_password_reset(email, purpose, app.limits.stranger(from));
+        app.backend.request_password_reset(email, purpose, guest, app.limits.stranger(from));
     }
     Ok(JsonResponse::new(PasswordResetOut::default()).status(StatusCode::ACCEPTED))
 }
@@ -377,6 +378,8 @@ struct ResetBody {
     /// With `account`, it has a link that proves the address within 30 minutes: for `changeEmail`
     /// or `resetPassword` if the address has an account, and otherwise for `claimGuest`.
     purpose: Option<Variant<LinkPurpose>>,
+    /// The id of the guest who asks. If the address has several, the first link is theirs.
+    guest: Option<String>,
 }
 
 /// Body of `POST /user/password/reset/confirm` and `POST /user/email/undo`.

@@ -5,7 +5,7 @@ use axum::extract::State;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::Choice;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId, UserId};
-use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, ORDER_TICKETS_MAX};
+use boxoffice_ledger::limits::ORDER_TICKETS_MAX;
 use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::promos::Proof;
 use boxoffice_ledger::model::ticket_types::{TicketQuote, TypeNumber};
@@ -152,10 +152,8 @@ async fn create(
     }
     let shape = shape(
         &body,
-        if is_in_person {
+        if is_in_person || is_by_link {
             ORDER_TICKETS_MAX as usize
-        } else if is_by_link {
-            HOLD_ITEMS_MAX as usize
         } else {
             app.config.seats_per_hold_max
         },

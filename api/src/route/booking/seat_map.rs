@@ -286,7 +286,7 @@ impl Serialize for Label<'_> {
 }
 
 impl<'a> SeatOut<'a> {
-    /// A seat with its names.
+    /// A seat with its names and kind.
     pub fn named(index: SeatIndex, place: Option<LocatedSeat<'a>>) -> Self {
         let mut seat = Self {
             index: index.0,
@@ -304,6 +304,7 @@ impl<'a> SeatOut<'a> {
             seat.section = Some(&place.section.name);
             seat.row = Some(&place.row.name);
             seat.name = Some(&place.seat.name);
+            seat.kind = (place.seat.kind != SeatKind::Standard).then_some(Named(place.seat.kind));
         }
         seat
     }
@@ -328,11 +329,10 @@ impl<'a> SeatOut<'a> {
         Self { state: Some(Named(state)), ..Self::priced(index, place, price) }
     }
 
-    /// A seat with its level, kind and price.
+    /// A seat with its level and price.
     pub fn priced(index: SeatIndex, place: LocatedSeat<'a>, price: Option<MoneyOut>) -> Self {
         let mut seat = Self::named(index, Some(place));
         seat.level = Some(place.seat.level.0);
-        seat.kind = (place.seat.kind != SeatKind::Standard).then_some(Named(place.seat.kind));
         seat.price = price;
         seat
     }

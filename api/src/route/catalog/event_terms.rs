@@ -143,6 +143,9 @@ pub struct TicketTypeOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     per_order_max: Option<u32>,
     accompanied: bool,
+    /// Only if buyers get it for no other seat than one of the kind `companion`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    companion_seats_only: Option<bool>,
     gate_note: &'a str,
     active: bool,
 }
@@ -160,6 +163,7 @@ impl<'a> TicketTypeOut<'a> {
             amount,
             per_order_max: *per_order_max,
             accompanied: *is_accompanied,
+            companion_seats_only: one.is_for_companion_seats,
             gate_note,
             active: *is_active,
         }

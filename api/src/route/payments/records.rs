@@ -5,7 +5,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::IntoResponse;
 use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::limits::EMAIL_BYTES_MAX;
-use boxoffice_ledger::model::orders::{Order, Tender};
+use boxoffice_ledger::model::orders::{ImportedSums, Order, Tender, order_of};
 use boxoffice_ledger::model::questions::Per;
 use boxoffice_ledger::states::OrderState;
 use schemars::JsonSchema;
@@ -138,14 +138,27 @@ async fn list(
         .into_response())
 }
 
+#[derive(Deserialize, JsonSchema)]
+struct PrintQuery {
+    /// Only the tickets at these positions of the order's `tickets`, from 1, separated by commas.
+    positions: Option<String>,
+}
+
 async fn print(
     State(app): State<App>,
     write: WriteContext,
     Path(order): Path<OrderId>,
+    Query(query): Query<PrintQuery>,
     request: HeaderMap,
 ) -> HttpResult {
+    let parse = |text: String| text.split(',').map(str::parse).collect::<Result<Vec<u16>, _>>();
+    let invalid = |_| HttpProblem::field("?positions", "invalid", "must be numbers, such as 1,3");
+    let positions = query.positions.map(parse).transpose().map_err(invalid)?;
     let cx = write.cx;
-    let tickets = app.backend.print_order(write, order).await?;
+    let mut tickets = app.backend.print_order(write, order).await?;
+    if let Some(positions) = positions {
+        tickets.retain(|view| positions.contains(&(order_of(view.ticket.id).1 + 1)));
+    }
     if preferred_type(&request) == Some("application/pdf") {
         return Ok(with_media_type("application/pdf", app.backend.draw_pdf(cx, tickets).await?));
     }
@@ -170,7 +183,7 @@ pub fn payment_name(tender: Option<Tender>) -> &'static str {
 }
 
 /// The columns from `gross` to `tax` add up to the totals of the report. What was paid in another
-/// ticket system is only in `imported`.
+/// ticket system is only in `imported`, and what staff have paid back there in `imported_refunded`.
 static ORDERS: Table<OrderId> = Table {
     name: "orders",
     header: &[
@@ -200,6 +213,7 @@ static ORDERS: Table<OrderId> = Table {
         "booking_fee",
         "booking_fee_tax",
         "booking_fee_tax_rate",
+        "imported_refunded",
     ],
     user: |found, id| found.sale.order_ref(id).map(|order| order.user),
     row,
@@ -222,8 +236,8 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
     let order = found.sale.order_ref(id)?;
     let buyer = people.get(&order.user).cloned().unwrap_or_default();
     let takings = order.takings();
-    let kept = order.old_tickets().filter(|(_, _, old)| !old.is_dropped);
-    let imported = kept.fold(0_u64, |sum, (_, ticket, _)| sum.saturating_add(ticket.price));
+    let mut imported = ImportedSums::default();
+    imported.add(order);
     let (receipt, time) = if order.was_confirmed() {
         (order.buyers_receipt().to_string(), cells.time(order.confirmed_at))
     } else {
@@ -256,10 +270,11 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         cells.amount(order.written_off()),
         Cell::number(takings.refunded_tickets),
         old_number(order),
-        cells.amount(imported),
+        cells.amount(imported.paid),
         cells.amount(takings.fee()),
         cells.amount(takings.fee_tax()),
         fee_rate(order),
+        cells.amount(imported.refunded),
     ])
 }
 

@@ -7,7 +7,9 @@ use std::time::{Duration, Instant};
 use axum::extract::State;
 use axum::response::IntoResponse;
 use boxoffice_ledger::ids::{EventId, OrderId};
-use boxoffice_ledger::model::orders::{DateRefunds, EarnedShare, Receipt, Takings, Tender};
+use boxoffice_ledger::model::orders::{
+    DateRefunds, EarnedShare, Receipt, Settlement, Takings, Tender,
+};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::Till;
 use schemars::JsonSchema;
@@ -241,6 +243,7 @@ async fn show(
         orders: report.orders,
         valid_orders: report.valid_orders,
         total: report.total.into(),
+        settlement: report.settlement.into(),
         by_day: lines(&report.by_day, |day| Some(day.to_string())),
         by_level: lines(&report.by_level, |level| {
             Some(layout.plan().levels.get(usize::from(level.0))?.name.clone())
@@ -296,6 +299,7 @@ struct SalesReportOut {
     /// The number of orders that still have a valid ticket.
     valid_orders: u64,
     total: TakingsOut,
+    settlement: SettlementOut,
     /// By the day at the venue, such as `2031-05-01`. A past day never changes, so later ones can
     /// be negative.
     by_day: Vec<ReportLine>,
@@ -319,6 +323,28 @@ struct SalesReportOut {
     /// Only if the event has imported orders.
     #[serde(skip_serializing_if = "Option::is_none")]
     imported: Option<ImportedOut>,
+}
+
+/// The parts of `net`, in minor units. All but the taxes add up to it.
+#[derive(Serialize, JsonSchema)]
+struct SettlementOut {
+    /// Unlike that of the takings, it leaves out the fee in debts.
+    booking_fee: i64,
+    booking_fee_tax: i64,
+    artist_share: i64,
+    artist_share_tax: i64,
+    /// What buyers must still get back, also if an open dispute delays it.
+    owed: i64,
+    /// Debts that staff have closed without paying them. They stay with the house.
+    written_off: i64,
+}
+
+impl From<Settlement> for SettlementOut {
+    fn from(parts: Settlement) -> Self {
+        let Settlement { fee, fee_tax, artist_share, artist_share_tax, owed, written_off } = parts;
+        let (booking_fee, booking_fee_tax) = (fee, fee_tax);
+        Self { booking_fee, booking_fee_tax, artist_share, artist_share_tax, owed, written_off }
+    }
 }
 
 /// What another system has sold. The other sums count these tickets, but not their money.
@@ -380,16 +406,17 @@ struct ShareLine {
 struct EarnedOut {
     /// Their valid tickets for this date.
     tickets: u64,
-    /// The date's share of what they paid and did not get back, without the booking fee.
+    /// The date's share of what they paid, without refunds, debts and the booking fee. It is
+    /// negative if banks have taken back more than was left.
     earned: MoneyOut,
     /// The tax that it includes.
     earned_tax: MoneyOut,
 }
 
 impl EarnedOut {
-    /// A share is below zero only if banks have taken back refunded money, which is no date's loss.
     fn new(EarnedShare { tickets, amount, tax }: EarnedShare, currency: Currency) -> Self {
-        let [earned, earned_tax] = [amount, tax].map(|sum| money(sum.max(0) as u64, currency));
+        let [earned, earned_tax] =
+            [amount, tax].map(|amount| MoneyOut { amount, ..money(0, currency) });
         Self { tickets, earned, earned_tax }
     }
 }

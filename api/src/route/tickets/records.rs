@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use axum::response::IntoResponse;
-use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::questions::Per;
 use boxoffice_ledger::model::tickets::{LastScan, TicketRecord, TicketState};
@@ -10,21 +10,24 @@ use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use strum::VariantNames;
 
 use super::all_dates::{self, AllDatesOut, AllDatesQuery, no_content_or_dates};
 use super::my_tickets::TicketOut;
 use crate::backend::{
-    BackendResult, Caller, Context, Failure, Found, People, PersonOut, RecordQuery, WriteContext,
+    AllDatesView, BackendResult, Caller, Context, Failure, Found, People, PersonOut, RecordQuery,
+    WriteContext,
 };
 use crate::endpoint::export::{self, Cells, Export, Row, Table};
-use crate::endpoint::extract::{Linearizable, Paging, Path, Query, number};
+use crate::endpoint::extract::{Json, Linearizable, Paging, Path, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes, SELLER};
-use crate::http::check::Variant;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::WrongState;
 use crate::http::json::{self, ListOut, Rfc3339};
 use crate::route::payments::records::search_text;
+use crate::route::payments::refund::{REFUND_TICKETS_MAX, tickets_of};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -61,6 +64,18 @@ pub fn routes(routes: &mut Routes) {
         .written()
         .response(200, all_dates::RESULT)
         .json::<AllDatesOut>()
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .post("/order/{id}/reissue", SELLER, EVENTS, replace_codes)
+        .summary("replaceCodes", "Replace the codes of several tickets of an order")
+        .description(
+            "As POST /ticket/{id}/reissue, but each holder gets one e-mail, and tickets that are \
+             used or offered are skipped. After 503, some may have changed: repeat the request \
+             with the same Idempotency-Key.",
+        )
+        .request(json!({"tickets": ["tkt_01jz3p7kq8v2c4m6n8r0t20000"]}))
+        .response(200, "The tickets that changed, and those that keep a valid code.")
         .written()
         .problems(&[WrongState]);
     routes
@@ -146,6 +161,32 @@ async fn replace_code(
     Query(query): Query<AllDatesQuery>,
 ) -> HttpResult {
     Ok(no_content_or_dates(&app.backend.replace_code(write, query.target(ticket)).await?))
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ReissueBody {
+    /// Ids of the order's tickets.
+    #[schemars(length(min = 1, max = REFUND_TICKETS_MAX))]
+    tickets: Vec<String>,
+    /// `true`: do it for those seats on all dates of their bundle that are not over.
+    all_dates: Option<bool>,
+}
+
+async fn replace_codes(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(order): Path<OrderId>,
+    Json(body): Json<ReissueBody>,
+) -> JsonResult<AllDatesView> {
+    let mut check = Check::default();
+    let tickets = tickets_of(order, &mut check, "/tickets", &body.tickets);
+    if body.tickets.is_empty() {
+        check.add_problem("/tickets", "required", "must contain a ticket");
+    }
+    check.done()?;
+    let done = app.backend.replace_codes(write, tickets, body.all_dates == Some(true)).await?;
+    Ok(JsonResponse::written(&done, done.value.clone()))
 }
 
 async fn show(
@@ -312,6 +353,6 @@ fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) ->
         scanned_at,
         gate.into(),
         bundle.into(),
-        cells.amount(order.fee.as_ref().map_or(0, |fee| fee.terms.of_price(record.price))),
+        cells.amount(order.fee_of_ticket(order_of(id).1)),
     ])
 }

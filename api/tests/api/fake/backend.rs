@@ -512,6 +512,10 @@ impl Tickets for Fake {
         self.stub()
     }
 
+    async fn outdated_codes(&self, _: Context, _: &[String]) -> BackendResult<Vec<TicketId>> {
+        self.stub()
+    }
+
     async fn draw_ticket(
         &self,
         cx: Context,
@@ -540,6 +544,15 @@ impl Transfers for Fake {
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         found.ok_or(Failure::NotFound("ticket"))?;
         self.written(Changed { first: Transfer { ticket, to, until: EXPIRES }, all_dates: None })
+    }
+
+    async fn replace_codes(
+        &self,
+        _: WriteContext,
+        _: Vec<TicketId>,
+        _: bool,
+    ) -> BackendResult<Written<AllDatesView>> {
+        self.stub()
     }
 
     async fn replace_code(

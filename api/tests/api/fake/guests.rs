@@ -31,6 +31,15 @@ impl Guests for Fake {
         self.stub()
     }
 
+    async fn other_guest_of_link(
+        &self,
+        _: Context,
+        _: Caller,
+        _: &str,
+    ) -> BackendResult<Option<String>> {
+        self.stub()
+    }
+
     async fn claim_guest(
         &self,
         _: Context,

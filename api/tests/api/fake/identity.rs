@@ -166,7 +166,13 @@ impl Identity for Fake {
         self.written(self.account_of(caller.user, "ada@example.org"))
     }
 
-    fn request_password_reset(&self, email: String, _: LinkPurpose, _: Option<std::net::IpAddr>) {
+    fn request_password_reset(
+        &self,
+        email: String,
+        _: LinkPurpose,
+        _: Option<UserId>,
+        _: Option<std::net::IpAddr>,
+    ) {
         self.inner.lock().calls.push(format!("ask_password_reset {email}"));
     }
 

@@ -33,6 +33,7 @@ fn run(bench: &mut Bench, line: &Line<'_>) -> String {
             tickets.map(|ticket| ticket.id.0 & 0xffff).collect()
         }
         "recipients" => ledger.recipients_of(EventId(900)).iter().map(|user| user.0).collect(),
+        "name" => return ledger.user(user).unwrap().name.clone(),
         "proof" => {
             let Some(proof) = &ledger.user(user).unwrap().proof else { return "none".into() };
             let state = if proof.state.is_proved { "proved" } else { "unproved" };

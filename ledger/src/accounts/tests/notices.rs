@@ -543,6 +543,15 @@ fn a_renewal_is_bulk_mail_and_a_shortage_goes_to_staff_and_both_are_queued_once(
 }
 
 #[test]
+fn new_codes_for_several_tickets_queue_one_notice() {
+    let mut ledger = AccountLedger::fresh();
+    let both = |epoch| vec![ticket(ADA, 10, epoch, false), ticket(ADA, 11, epoch, false)];
+    deliver(&mut ledger, both(1));
+    assert_eq!(deliver(&mut ledger, both(2)), [(ADA, NoticeKind::NewCodes(order_id(5)))]);
+    assert_eq!(deliver(&mut ledger, both(2)), []);
+}
+
+#[test]
 fn a_change_of_seats_queues_one_notice_at_any_epoch() {
     let mut ledger = AccountLedger::fresh();
     deliver(&mut ledger, vec![ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false)]);

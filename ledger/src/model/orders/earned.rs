@@ -1,9 +1,9 @@
-//! What each date of a bundle has earned of an order, for the date's settlement. The shares of all
-//! dates add up to the order's net amount without its booking fee.
+//! What an order has earned for the house and the artist, and for each date of a bundle. Money that
+//! the house owes, or has kept by writing a debt off, is not earned.
 //!
-//! An open part has its value, and a returned part what the house has kept of it. Goodwill, lost
-//! disputes and the fee reduce these amounts in proportion, so a part that was paid back in full
-//! stays at zero.
+//! The shares of a bundle's dates add up to the artist's share. An open part has its value, and a
+//! returned part what the house may keep of it. Goodwill, lost disputes and the fee reduce these
+//! amounts in proportion, so a part that is due in full stays at zero.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -13,9 +13,43 @@ use minicbor::{CborLen, Decode, Encode};
 
 use super::{Order, Takings, divide, signed};
 use crate::model::bundles::BundleTerms;
-use crate::states::RefundState;
 
-/// A date's share of what subscribers paid and did not get back.
+/// The parts of a net amount, in minor units. All but the taxes add up to it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Settlement {
+    pub fee: i64,
+    pub fee_tax: i64,
+    pub artist_share: i64,
+    pub artist_share_tax: i64,
+    pub owed: i64,
+    pub written_off: i64,
+}
+
+impl Settlement {
+    pub(crate) fn add(&mut self, order: &Order) {
+        let (owed, written_off) = order.unearned();
+        let mut earned = order.takings();
+        if owed + written_off > 0 {
+            earned = Takings::default();
+            order
+                .takings_after_paying(owed + written_off)
+                .into_iter()
+                .for_each(|one| earned += one);
+        }
+        for (sum, more) in [
+            (&mut self.fee, earned.fee()),
+            (&mut self.fee_tax, earned.fee_tax()),
+            (&mut self.artist_share, earned.net() - earned.fee()),
+            (&mut self.artist_share_tax, earned.tax - earned.fee_tax()),
+            (&mut self.owed, signed(owed)),
+            (&mut self.written_off, signed(written_off)),
+        ] {
+            *sum = sum.saturating_add(more);
+        }
+    }
+}
+
+/// A date's share of what subscribers paid, and neither got back nor should have.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct EarnedShare {
     /// The subscribers' tickets that are valid for the date.
@@ -47,9 +81,11 @@ impl Order {
 
         let mut shares = vec![EarnedShare::default(); terms.dates.len()];
         let mut tax = 0_i64;
-        for (ordinal, takings) in self.takings_by_ticket().into_iter().enumerate() {
+        let (owed, written_off) = self.unearned();
+        for (ordinal, takings) in self.takings_after_paying(owed + written_off).iter().enumerate() {
             let open = self.open_parts(terms, ordinal);
-            let amounts = divide_rest(takings, &values[ordinal], &kept[ordinal]);
+            let rest = takings.net() - takings.fee();
+            let amounts = divide(rest, if rest > 0 { &kept[ordinal] } else { &values[ordinal] });
             for (position, (share, amount)) in shares.iter_mut().zip(amounts).enumerate() {
                 *share += EarnedShare { tickets: open.has(position).into(), amount, tax: 0 };
             }
@@ -61,14 +97,21 @@ impl Order {
         shares
     }
 
-    /// Takes the value of each part, by ticket and date, and subtracts what its return has paid.
+    /// What its booked net amount includes of open debts, and of those that were written off.
+    fn unearned(&self) -> (u64, u64) {
+        let net = if self.refunds.is_empty() { 0 } else { self.takings().net().max(0) as u64 };
+        let owed = self.owed().min(net);
+        (owed, self.written_off().min(net - owed))
+    }
+
+    /// Takes the value of each part, by ticket and date, and subtracts what its return has granted.
     fn kept_of_parts(&self, values: &[Vec<i64>]) -> Vec<Vec<i64>> {
         let mut kept = values.to_vec();
         for refund in &self.refunds {
             let Some(returned) = &refund.returned else { continue };
-            let unpaid = if refund.state == RefundState::Failed { refund.owed } else { 0 };
+            let granted = if refund.is_from_dispute() { returned.value() } else { refund.amount };
             let worths: Vec<i64> = returned.tickets.iter().map(|it| signed(it.value)).collect();
-            let paid = divide(signed(refund.amount.saturating_sub(unpaid)), &worths);
+            let paid = divide(signed(granted), &worths);
             for ((kept, parts), paid) in kept.iter_mut().zip(&returned.tickets).zip(paid) {
                 let own = |(position, value): (usize, &i64)| {
                     if parts.dates.has(position) { *value } else { 0 }
@@ -80,18 +123,4 @@ impl Order {
         }
         kept
     }
-}
-
-/// Divides a ticket's net amount without its fee among its parts.
-fn divide_rest(takings: Takings, values: &[i64], kept: &[i64]) -> Vec<i64> {
-    let rest = takings.net() - takings.fee();
-    if rest <= 0 {
-        return divide(rest, values);
-    }
-
-    // A debt that was written off stays with the parts for which it was owed.
-    let unpaid = (takings.net() - kept.iter().sum::<i64>()).max(0);
-    let returned: Vec<i64> = values.iter().zip(kept).map(|(value, kept)| value - kept).collect();
-    let held = divide(unpaid, &returned).into_iter().zip(kept).map(|(unpaid, kept)| unpaid + kept);
-    divide(rest, &held.collect::<Vec<_>>())
 }

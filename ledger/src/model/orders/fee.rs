@@ -135,6 +135,12 @@ impl OrderFee {
 }
 
 impl Order {
+    /// What the books have of the fee of the ticket with this ordinal, in minor units.
+    pub fn fee_of_ticket(&self, ordinal: u16) -> i64 {
+        let sums = self.fee.as_ref().map(|_| self.takings_by_ticket()).unwrap_or_default();
+        sums.get(usize::from(ordinal)).map_or(0, Takings::fee)
+    }
+
     /// The fee that its total included at the sale.
     pub fn included_fee(&self) -> Option<IncludedFee> {
         let prices = self.tickets.iter().map(|ticket| ticket.price);

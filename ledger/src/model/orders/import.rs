@@ -318,7 +318,7 @@ impl ImportResult {
 }
 
 impl ImportedSums {
-    pub(crate) fn add(&mut self, order: &Order) {
+    pub fn add(&mut self, order: &Order) {
         let Some(import) = &order.import else { return };
         for (ticket, old) in order.tickets.iter().zip(&import.tickets) {
             self.tickets += u64::from(!ticket.void);

@@ -261,8 +261,31 @@ impl Order {
 
     /// What the movements of each ticket must add up to by now, without the tax.
     fn balances(&self) -> Vec<Takings> {
+        self.balances_and_debts().0
+    }
+
+    /// The sum of each ticket's movements, as it would be if this amount of its debts were paid.
+    pub(super) fn takings_after_paying(&self, amount: u64) -> Vec<Takings> {
+        let mut sums = self.takings_by_ticket();
+        if amount == 0 {
+            return sums;
+        }
+        let left = Vec::from_iter(sums.iter().map(Takings::net));
+        let debts = self.balances_and_debts().1.into_iter().zip(&left);
+        let debts = Vec::from_iter(debts.map(|(debt, left)| debt.min(*left)));
+        for (sum, part) in sums.iter_mut().zip(self.spread(amount, &[&debts, &left])) {
+            sum.refunded += part;
+        }
+        self.set_fees(&mut sums);
+        self.add_tax(&mut sums, 0, 0);
+        sums
+    }
+
+    /// The second result has what failed refunds should have returned for each ticket.
+    fn balances_and_debts(&self) -> (Vec<Takings>, Vec<i64>) {
+        let mut lacking = vec![0_i64; self.tickets.len()];
         if !self.is_confirmed() {
-            return vec![Takings::default(); self.tickets.len()];
+            return (vec![Takings::default(); self.tickets.len()], lacking);
         }
         let mut balances = self.sale();
         balances
@@ -270,8 +293,6 @@ impl Order {
             .zip(self.tickets.iter())
             .for_each(|(balance, ticket)| balance.refunded_tickets = ticket.void.into());
 
-        // What failed refunds should have returned for each ticket.
-        let mut lacking = vec![0_i64; balances.len()];
         for refund in &self.refunds {
             let left: Vec<i64> = balances.iter().map(Takings::net).collect();
             let named = refund.of_own_tickets(&left);
@@ -303,7 +324,7 @@ impl Order {
             }
         }
         self.set_fees(&mut balances);
-        balances
+        (balances, lacking)
     }
 
     /// Gives the change of each ticket the change that it makes to the order's tax. `net` and `fee`

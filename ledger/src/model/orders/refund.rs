@@ -160,6 +160,12 @@ impl Refund {
         self.tickets.is_empty() && self.returned.is_none()
     }
 
+    /// Whether the ledger has made it for a lost dispute: to end a bundle's coming parts, or as the
+    /// debt for what the bank did not take of them.
+    pub(crate) fn is_from_dispute(&self) -> bool {
+        self.by == Actor::Provider && self.reference.is_empty()
+    }
+
     /// Whether the provider must still be asked for it.
     pub fn is_unsent(&self) -> bool {
         self.state == RefundState::Requested && self.reference.is_empty()

@@ -167,7 +167,7 @@ impl Transaction<'_> {
             end: None,
             tier_restarts: self.sale.prices.restarts(),
         };
-        inherit_types(&mut hold, &self.sale.terms, &bounds);
+        inherit_types(&mut hold, self.sale, &bounds);
         let total = hold.total();
         if !bounds.allow(total) {
             let total = Money { amount: total, currency: self.sale.terms.currency };

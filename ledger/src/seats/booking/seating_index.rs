@@ -138,12 +138,20 @@ impl SeatingIndex {
         (seat.0 as usize) < self.seats.len()
     }
 
+    pub(crate) fn is_companion(&self, seat: SeatIndex) -> bool {
+        self.is_in(&self.companion, seat)
+    }
+
     /// Whether the plan has this seat, and it is neither accessible nor a companion seat.
     pub(crate) fn is_ordinary(&self, seat: SeatIndex) -> bool {
+        self.is_in(&self.ordinary, seat)
+    }
+
+    fn is_in(&self, mask: &[u64], seat: SeatIndex) -> bool {
         let Some(&(row, _)) = self.seats.get(seat.0 as usize) else { return false };
         let row = &self.rows[row as usize];
         let place = seat.0 - row.first;
-        self.ordinary[(row.word + place / 64) as usize] >> (place % 64) & 1 == 1
+        mask[(row.word + place / 64) as usize] >> (place % 64) & 1 == 1
     }
 
     /// A seat's price level. The seat must exist in the plan.

@@ -7,9 +7,11 @@ use alloc::vec::Vec;
 use crate::command::{HoldBounds, SaleTerms};
 use crate::ids::{HoldId, UserId};
 use crate::model::orders::Actor;
+use crate::model::plan::SeatIndex;
 use crate::model::ticket_types::{TicketQuote, TicketType, TypeNumber, TypeReason};
 use crate::money::Money;
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
+use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
 
@@ -31,23 +33,45 @@ impl Transaction<'_> {
             ));
         }
 
-        let typed = with_types(hold, &self.sale.terms, types, bounds)?;
+        let typed = with_types(hold, self.sale, types, bounds)?;
         self.change_hold(id, |hold| *hold = typed);
         self.hold_outcome(id)
     }
 }
 
+impl EventSale {
+    /// The type, if buyers get it only for a companion seat.
+    pub(crate) fn companion_type(&self, number: Option<TypeNumber>) -> Option<&TicketType> {
+        self.terms.ticket_type(number?).filter(|one| one.is_for_companion_seats == Some(true))
+    }
+
+    /// Checks that a buyer can have a type on this seat, or without a seat.
+    pub(crate) fn check_type_fits(
+        &self,
+        number: Option<TypeNumber>,
+        seat: Option<SeatIndex>,
+    ) -> Result<(), Rejection> {
+        match self.companion_type(number) {
+            Some(tied) if !seat.is_some_and(|seat| self.seating.is_companion(seat)) => {
+                let name = tied.name.clone();
+                Err(Rejection::TypeRefused { reason: TypeReason::NoCompanionSeat, name })
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
 /// Gives a new hold the types of the tickets that it replaces, by their names. A ticket keeps the
 /// full price if the buyer could not choose its type.
-pub(super) fn inherit_types(hold: &mut Hold, terms: &SaleTerms, bounds: &HoldBounds) {
+pub(super) fn inherit_types(hold: &mut Hold, sale: &EventSale, bounds: &HoldBounds) {
     let Some(old) = hold.replaces() else { return };
     let mut types = alloc::vec![None; old.types.len()];
     for (index, name) in old.types.iter().enumerate() {
-        let Some(number) = name.as_deref().and_then(|name| terms.type_named(name)) else {
+        let Some(number) = name.as_deref().and_then(|name| sale.terms.type_named(name)) else {
             continue;
         };
         types[index] = Some(number);
-        match with_types(hold, terms, &types, bounds) {
+        match with_types(hold, sale, &types, bounds) {
             Ok(typed) => *hold = typed,
             Err(_) => types[index] = None,
         }
@@ -57,10 +81,11 @@ pub(super) fn inherit_types(hold: &mut Hold, terms: &SaleTerms, bounds: &HoldBou
 /// A copy of a hold with these types, if they are allowed.
 fn with_types(
     hold: &Hold,
-    terms: &SaleTerms,
+    sale: &EventSale,
     types: &[Option<TypeNumber>],
     bounds: &HoldBounds,
 ) -> Result<Hold, Rejection> {
+    let terms = &*sale.terms;
     let quotes = quote(hold, terms, types, bounds.total_step)?;
     if hold.discount() > 0 && quotes.iter().any(|quote| quote.price < quote.full_price) {
         return Err(StateReason::Discounted
@@ -68,6 +93,11 @@ fn with_types(
     }
     if !hold.is_in_person() {
         check_conditions(terms, &quotes)?;
+        let seats = hold.items.seats().map(Some).chain(core::iter::repeat(None));
+        types
+            .iter()
+            .zip(seats)
+            .try_for_each(|(number, seat)| sale.check_type_fits(*number, seat))?;
     }
 
     let mut typed = hold.clone();

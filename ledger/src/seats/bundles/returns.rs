@@ -186,7 +186,7 @@ impl Order {
 
     /// The value of those parts, less what the house was found to owe for them, in minor units.
     pub(crate) fn returned_to_bank(&self) -> u64 {
-        let own = |refund: &&Refund| refund.by == Actor::Provider && refund.reference.is_empty();
+        let own = |refund: &&Refund| refund.is_from_dispute();
         self.refunds.iter().filter(own).fold(0, |sum: u64, refund| match &refund.returned {
             Some(returned) => sum.saturating_add(returned.value()),
             None => sum.saturating_sub(refund.amount),

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use crate::ids::UserId;
 use crate::model::orders::{
-    ImportedSums, JournalLine, MonthSum, Movement, Takings, TaxRate, Tender,
+    ImportedSums, JournalLine, MonthSum, Movement, Settlement, Takings, TaxRate, Tender,
 };
 use crate::model::plan::LevelIndex;
 use crate::model::ticket_types::TypeNumber;
@@ -20,6 +20,7 @@ pub struct Report<Day> {
     /// The number of orders that still have a valid ticket.
     pub valid_orders: u64,
     pub total: Takings,
+    pub settlement: Settlement,
     /// A refund or dispute counts on its own day, not on that of the sale.
     pub by_day: BTreeMap<Day, Takings>,
     pub by_level: BTreeMap<LevelIndex, Takings>,
@@ -93,6 +94,7 @@ impl EventSale {
             let owed = report.owed.entry(tender).or_default();
             *owed = owed.saturating_add(order.due());
             report.imported.add(order);
+            report.settlement.add(order);
             for Movement { ordinal, at, by, takings, .. } in order.booked_movements() {
                 let Some(ticket) = order.tickets.get(ordinal) else { continue };
                 report.total += takings;

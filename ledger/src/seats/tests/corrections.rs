@@ -21,6 +21,7 @@ fn corrected_terms() -> SaleTerms {
         price,
         per_order_max: Some(3),
         is_accompanied: true,
+        is_for_companion_seats: None,
         gate_note,
         is_active: true,
     };

@@ -11,6 +11,7 @@ use crate::model::bundles::Places;
 use crate::model::orders::{Actor, Order, SEAT_CHANGES_MAX, TicketPlace, order_of};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::AllocationIndex;
+use crate::model::ticket_types::TypeNumber;
 use crate::model::tickets::SeatChange;
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
@@ -127,6 +128,10 @@ impl EventSale {
         Ok(())
     }
 
+    fn type_of(&self, ticket: TicketId) -> Option<TypeNumber> {
+        self.issued(ticket)?.1.ticket_type
+    }
+
     /// Gives each ticket one of the chosen places.
     fn assign_places(&self, change: &SeatChange) -> Result<Vec<Reseating>, Rejection> {
         let seats = change.seats.iter().map(|&seat| TicketPlace::Seat(seat));
@@ -141,9 +146,18 @@ impl EventSale {
             TicketPlace::Seat(seat) => self.seating.level(seat),
             TicketPlace::Area(area) => self.seating.area_level(area),
         };
+        let is_tied = |id: &TicketId| self.companion_type(self.type_of(*id)).is_some();
+        let has_tied = change.tickets.iter().any(is_tied);
         let assign = |&ticket: &TicketId| {
             let (_, old) = self.issued(ticket)?;
-            let index = unassigned.iter().position(|place| level(place) == old.level)?;
+            let has_level = |place: &TicketPlace| level(place) == old.level;
+            // A companion's ticket gets the companion seat, on whichever side that is.
+            let fits = |place: &TicketPlace| {
+                let is_companion = place.seat().is_some_and(|seat| self.seating.is_companion(seat));
+                has_tied && has_level(place) && is_companion == is_tied(&ticket)
+            };
+            let index = unassigned.iter().position(fits);
+            let index = index.or_else(|| unassigned.iter().position(has_level))?;
             Some(Reseating { ticket, from: old.place, to: unassigned.remove(index) })
         };
         change.tickets.iter().map(assign).collect::<Option<_>>().ok_or_else(|| {
@@ -167,6 +181,10 @@ impl Transaction<'_> {
             return Err(
                 StateReason::SameSeats.refusal("the tickets have these seats: choose others")
             );
+        }
+
+        for one in moves.iter().filter(|one| is_buyer && one.from != one.to) {
+            self.sale.check_type_fits(self.sale.type_of(one.ticket), one.to.seat())?;
         }
 
         let block = change.block == Some(true) && !is_buyer;

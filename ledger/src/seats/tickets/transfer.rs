@@ -97,6 +97,9 @@ impl Transaction<'_> {
                 self.check_reissue(*ticket, *user)?;
                 self.move_ticket(*ticket, *user, None, *all_dates)
             }
+            TicketAction::ReissueAll { tickets, user, all_dates } => {
+                self.reissue_all(tickets, *user, *all_dates)
+            }
             TicketAction::Claim { ticket, user, email, all_dates } => {
                 self.check_claim(*ticket, email)?;
                 self.move_ticket(*ticket, *user, None, *all_dates)
@@ -138,6 +141,28 @@ impl Transaction<'_> {
             return Err(StateReason::Used.refusal("the ticket was used"));
         }
         Ok(())
+    }
+
+    fn reissue_all(
+        &mut self,
+        tickets: &[TicketId],
+        user: UserId,
+        all_dates: Option<AllDates>,
+    ) -> Result<SeatOutcome, Rejection> {
+        let (mut changed, mut refused) = (Vec::new(), Vec::new());
+        for &ticket in tickets {
+            match self.check_reissue(ticket, user) {
+                Ok(()) => {
+                    self.move_ticket(ticket, user, None, all_dates)?;
+                    changed.push(ticket);
+                }
+                Err(Rejection::StateRefused { reason, .. }) if reason != StateReason::Void => {
+                    refused.push((ticket, reason));
+                }
+                Err(_) => (),
+            }
+        }
+        Ok(SeatOutcome::Reissued { changed, refused })
     }
 
     fn check_claim(&self, ticket: TicketId, email: &str) -> Result<(), Rejection> {

@@ -21,7 +21,7 @@ use crate::dates::{BUNDLES, DATES, Date, Dates, Entry, GROUPS, event_of, group_o
 use crate::house::{START, through_snapshot};
 use crate::tables::{self, check_snapshot};
 
-const PLAN: &str = "S A=8 | Floor*8/1";
+const PLAN: &str = "S A=...c.... | Floor*8/1";
 
 /// Any action can be left out of a history: those that need it are then refused, or do nothing.
 #[derive(Clone)]

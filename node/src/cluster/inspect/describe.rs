@@ -331,6 +331,10 @@ fn of_ticket(event: EventId, action: &TicketAction) -> Pairs {
         TicketAction::Decline { ticket, .. } | TicketAction::UndoScan { ticket, .. } => {
             about.push(("ticket", ticket.to_string()))
         }
+        TicketAction::ReissueAll { tickets, user, .. } => {
+            about.extend(tickets.iter().map(|ticket| ("ticket", ticket.to_string())));
+            about.push(("user", user.to_string()));
+        }
         TicketAction::ChangeSeats(change) => {
             about.extend(change.tickets.first().map(|ticket| ("ticket", ticket.to_string())));
             about.push(("tickets", change.tickets.len().to_string()));

@@ -1,13 +1,12 @@
 //! The parts of a return in a refund's metadata: for each ticket, its dates as a hexadecimal number
 //! of fixed width.
 
-use boxoffice_ledger::limits::{BUNDLE_DATES_RANGE, HOLD_ITEMS_MAX};
+use boxoffice_ledger::limits::BUNDLE_DATES_RANGE;
 use boxoffice_ledger::model::bundles::DateSet;
 
 const DIGITS: usize = 10;
 
 const _: () = assert!(DIGITS * 4 >= *BUNDLE_DATES_RANGE.end());
-const _: () = assert!(DIGITS * HOLD_ITEMS_MAX as usize <= super::METADATA_MAX);
 
 pub fn write(parts: &[DateSet]) -> String {
     Vec::from_iter(parts.iter().map(|dates| format!("{:0DIGITS$x}", dates.0))).concat()

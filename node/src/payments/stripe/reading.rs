@@ -208,19 +208,17 @@ pub fn refund(refund: &Value) -> Result<RefundReport, NoResponse> {
         _ => (RefundState::Requested, ""),
     };
     let metadata = |name: &str| refund["metadata"][name].as_str().unwrap_or_default();
+    let list = |name| super::long_values::read(&refund["metadata"], name);
     let ours = RefundId::parse(metadata("refund")).ok();
     Ok(RefundReport {
         reference: id(refund)?.to_owned(),
         refund: ours,
         try_number: ours.map(|_| metadata("try").parse().unwrap_or(0)),
-        tickets: metadata("tickets")
-            .split(',')
-            .filter_map(|ordinal| ordinal.parse().ok())
-            .collect(),
+        tickets: list("tickets").split(',').filter_map(|ordinal| ordinal.parse().ok()).collect(),
         amount: amounts::read(refund, &refund["amount"])?,
         state,
         code: short(code),
-        parts: super::parts::read(metadata("parts")),
+        parts: super::parts::read(&list("parts")),
     })
 }
 

@@ -263,6 +263,7 @@ impl Service {
         };
         Ok(match () {
             () if self.has_coming_tickets(cx, user).await? => Some(Obstacle::Tickets),
+            () if self.has_tickets_at_former_address(cx, account).await? => Some(Obstacle::Tickets),
             () if !self.orders_where(cx, user, is_open).await?.is_empty() => Some(Obstacle::Refund),
             () if account.role != Role::Guest
                 && self.replicas.catalog.read().events().any(is_organised) =>
@@ -271,6 +272,27 @@ impl Service {
             }
             () => is_changing.then_some(Obstacle::Changing),
         })
+    }
+
+    /// A guest who is still needed leaves an erased account, and is reached at their own address
+    /// again. If the account has left that address, somebody else may have it by now.
+    async fn has_tickets_at_former_address(
+        &self,
+        cx: Context,
+        account: &Account,
+    ) -> BackendResult<bool> {
+        if account.role == Role::Guest {
+            return Ok(false);
+        }
+        let mut guests = self.guests_of(cx, account).await?;
+        guests.retain(|guest| guest.email != account.email);
+        for some in guests.chunks(CLOSED_AT_ONCE) {
+            let reads = some.iter().map(|guest| self.has_coming_tickets(cx.renewed(), guest.id));
+            if try_join_all(reads).await?.contains(&true) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Valid tickets of a cancelled event count, too: they are about to be refunded.

@@ -21,7 +21,7 @@ use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Compose, Email, notices};
 use crate::new_id;
 use crate::service::Service;
-use crate::service::base::context::linearizable;
+use crate::service::base::context::{linearizable, with_half_the_time};
 use crate::service::base::replies::AccountState;
 use crate::service::base::writes::refused;
 use crate::texts::{Texts, args};
@@ -73,6 +73,20 @@ impl Guests for Service {
         let open = |command| AccountCommand::Session { user: account.id, command };
         let view = self.follow_language(cx, self.account_view(&account)).await;
         self.guest_session(cx, view, session, Visitor::default(), open).await
+    }
+
+    async fn other_guest_of_link(
+        &self,
+        cx: Context,
+        caller: Caller,
+        token: &str,
+    ) -> BackendResult<Option<String>> {
+        let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkExpired)?.user;
+        let joined = self.account_now(cx, user).await?.and_then(|guest| guest.joined_account());
+        if user == caller.user || joined == Some(caller.user) {
+            return Ok(None);
+        }
+        self.guest_of_link(cx, token).await.map(|guest| Some(guest.email.to_string()))
     }
 
     async fn claim_guest(
@@ -135,17 +149,21 @@ impl Guests for Service {
 impl Service {
     /// The e-mail for somebody who lost their password or tickets, or wants them in an account. The
     /// request is charged for one e-mail, so that has all links of the address. Tickets without an
-    /// account are queued as a notice to the newest guest, and this returns `None`.
+    /// account are queued as a notice to the guest `asker`, or else the newest one. This then
+    /// returns `None`.
     pub async fn recovery_email(
         &self,
         cx: Context,
         email: &str,
         purpose: LinkPurpose,
+        asker: Option<UserId>,
     ) -> BackendResult<Option<Email>> {
         let wants_proof = purpose == LinkPurpose::Account;
         let Some(account) = self.account_at(cx, email).await? else {
             let found = self.mailed_guests(cx, email, None).await?;
-            let Some((guest, _)) = found.guests.into_iter().next() else { return Ok(None) };
+            let guests = found.guests.into_iter().map(|(guest, _)| guest);
+            let guest = guests.min_by_key(|guest| Some(guest.id) != asker);
+            let Some(guest) = guest else { return Ok(None) };
             if wants_proof {
                 return self.new_account_email(cx, &guest).await.map(Some);
             }
@@ -241,7 +259,7 @@ impl Service {
     ) -> BackendResult<Email> {
         let link = self.guest_link(cx, guest).await?;
         let texts = self.languages.of(guest.language);
-        let (text, orders) = self.newest_orders(guest)?;
+        let (text, orders) = self.newest_orders(cx, guest).await?;
         let tickets = self.mailed_orders(cx, guest, &orders).await?;
         let closing = texts.format(notices::link_text(guest), &args!(link = link.as_str()));
         let args = args!(reason = texts.get(reason), link, closing, orders = text);
@@ -317,7 +335,11 @@ impl Service {
     }
 
     /// The text about the newest orders of a guest, for an e-mail, and their ids.
-    fn newest_orders(&self, guest: &Account) -> BackendResult<(String, Vec<OrderId>)> {
+    async fn newest_orders(
+        &self,
+        cx: Context,
+        guest: &Account,
+    ) -> BackendResult<(String, Vec<OrderId>)> {
         let group = self.user_group(guest.id);
         let orders: Vec<_> =
             self.account_ledger(group)?.read().orders_of(guest.id, None).take(ORDERS_MAX).collect();
@@ -325,7 +347,12 @@ impl Service {
         let mut text = String::new();
         for order in &orders {
             let Some(event) = self.event_view(order.event) else { continue };
-            text += &notices::ordered(texts, &self.account_ledger(group)?.read(), &event, order);
+            // Only the event's group knows of an import, and the link is mailed while that is down.
+            let asked = self.ask_event(with_half_the_time(cx), order.event);
+            let sold = asked.order(order.event, order.id).await.ok().and_then(|read| read.value);
+            let is_imported = sold.is_some_and(|sold| sold.order.import.is_some());
+            let write = if is_imported { notices::purchase } else { notices::ordered };
+            text += &write(texts, &self.account_ledger(group)?.read(), &event, order);
             text += "\n\n";
         }
         Ok((text, orders.iter().map(|order| order.id).collect()))

@@ -119,10 +119,16 @@ impl Identity for Service {
         self.change_password(write, keep, old, new).await
     }
 
-    fn request_password_reset(&self, email: String, purpose: LinkPurpose, from: Option<IpAddr>) {
+    fn request_password_reset(
+        &self,
+        email: String,
+        purpose: LinkPurpose,
+        guest: Option<UserId>,
+        from: Option<IpAddr>,
+    ) {
         let content = format!("reset {purpose:?} {email}");
         let claim = MailClaim::new("reset", &email, from).with_content(&content);
-        if self.mail_soon(LinkRequest::Recovery(email, purpose), Some(claim)).is_err() {
+        if self.mail_soon(LinkRequest::Recovery(email, purpose, guest), Some(claim)).is_err() {
             tracing::warn!("too many links waiting to be mailed, one dropped");
         }
     }

@@ -13,6 +13,7 @@ use std::time::Instant;
 use boxoffice_api::backend::{BackendResult, Failure, LinkPurpose, MailClaim, MailKeys};
 use boxoffice_api::limits::connections::Block;
 use boxoffice_api::limits::proofs::Proofs;
+use boxoffice_ledger::ids::UserId;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
@@ -34,8 +35,9 @@ const RETRY_MS: (u64, u64) = (5_000, 120_000);
 /// A request for a link by e-mail.
 #[derive(Clone, Debug)]
 pub enum LinkRequest {
-    /// What the owner of this address has asked for, from its account or its guests.
-    Recovery(String, LinkPurpose),
+    /// What the owner of this address has asked for, from its account or its guests, and as which
+    /// guest.
+    Recovery(String, LinkPurpose, Option<UserId>),
     /// A link that was already written.
     Written(Box<Email>),
 }
@@ -219,7 +221,7 @@ mod tests {
     #[test]
     fn refused_addresses_do_not_keep_out_others() {
         let mut links = Links::default();
-        let link = || LinkRequest::Recovery("a@b".into(), LinkPurpose::Password);
+        let link = || LinkRequest::Recovery("a@b".into(), LinkPurpose::Password, None);
         assert_eq!(
             (0..=WAITING_MAX).filter(|_| links.add(link(), None).is_ok()).count(),
             WAITING_MAX

@@ -201,6 +201,9 @@ pub struct Contact {
     pub email: String,
     #[n(3)]
     pub language: Option<Language>,
+    /// The account that a guest has joined.
+    #[n(4)]
+    pub joined: Option<UserId>,
 }
 
 /// What an export has of an account.

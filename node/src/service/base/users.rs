@@ -1,5 +1,7 @@
 //! Reads and writes of accounts in any user group.
 
+use std::collections::BTreeSet;
+
 use boxoffice_api::backend::{BackendResult, Context, Freshness, People, Person, Read};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, AccountLedger};
@@ -12,7 +14,7 @@ use futures::future::join_all;
 use super::context::{linearizable, with_half_the_time};
 use super::groups::by_group;
 use super::reads::some;
-use super::replies::{AccountState, AddressOwner};
+use super::replies::{AccountState, AddressOwner, Contact};
 use super::writes::Applied;
 use crate::new_id;
 use crate::service::Service;
@@ -63,36 +65,48 @@ impl Service {
         Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(select)))
     }
 
-    /// The names and addresses of accounts, with one series of queries for each group.
+    /// The names and present addresses of accounts, with one series of queries for each group.
+    /// Doors and tills must not depend on the shards of all buyers, so it marks the names that no
+    /// replica has told.
     pub async fn find_people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
-        let groups = by_group(users, |user| self.user_group(*user));
-        Ok(join_all(groups.iter().map(|(group, users)| self.people_in(cx, *group, users)))
-            .await
-            .into_iter()
-            .flatten()
-            .collect())
+        let read = async |users| {
+            let groups = by_group(users, |user| self.user_group(*user));
+            let reads = groups.iter().map(|(group, users)| self.people_in(cx, *group, users));
+            Vec::from_iter(join_all(reads).await.into_iter().flatten())
+        };
+        let contacts = read(users).await;
+        let accounts = read(joined_accounts(&contacts)).await;
+        Ok(people_of(with_present_addresses(contacts, accounts)))
     }
 
-    /// Unlike [`Service::find_people`], it fails if the group of a user does not respond.
+    /// The same, but it fails if the group of a user does not respond.
+    pub async fn present_contacts(
+        &self,
+        cx: Context,
+        users: Vec<UserId>,
+    ) -> BackendResult<Vec<Contact>> {
+        let contacts = self.contacts(cx, users).await?;
+        let accounts = self.contacts(cx, joined_accounts(&contacts)).await?;
+        Ok(with_present_addresses(contacts, accounts))
+    }
+
+    /// Confirmed by a quorum. A guest has the address with which they have bought.
     pub async fn current_people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
-        let mut people = People::with_capacity(users.len());
+        self.contacts(linearizable(cx), users).await.map(people_of)
+    }
+
+    async fn contacts(&self, cx: Context, users: Vec<UserId>) -> BackendResult<Vec<Contact>> {
+        let mut contacts = Vec::with_capacity(users.len());
         for (group, users) in by_group(users, |user| self.user_group(*user)) {
             for batch in users.chunks(PEOPLE_BATCH) {
-                let known = self.ask(linearizable(cx), group).people(batch.to_vec()).await?.value;
-                people.extend(
-                    known
-                        .into_iter()
-                        .map(|one| (one.user, Person { name: one.name, email: one.email })),
-                );
+                contacts.extend(self.ask(cx, group).people(batch.to_vec()).await?.value);
             }
         }
-        Ok(people)
+        Ok(contacts)
     }
 
-    /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica
-    /// has, and else marks the names.
-    async fn people_in(&self, cx: Context, group: GroupId, users: &[UserId]) -> People {
-        let mut people = People::with_capacity(users.len());
+    async fn people_in(&self, cx: Context, group: GroupId, users: &[UserId]) -> Vec<Contact> {
+        let mut contacts = Vec::with_capacity(users.len());
         let cx = with_half_the_time(cx);
         for batch in users.chunks(PEOPLE_BATCH) {
             let mut read = self.ask(with_half_the_time(cx), group).people(batch.to_vec()).await;
@@ -102,20 +116,39 @@ impl Service {
                     .people(batch.to_vec())
                     .await;
             }
+            let unknown = |&user: &UserId| Contact {
+                user,
+                name: "?".into(),
+                email: String::new(),
+                language: None,
+                joined: None,
+            };
             match read {
-                Ok(known) => people.extend(
-                    known
-                        .value
-                        .into_iter()
-                        .map(|one| (one.user, Person { name: one.name, email: one.email })),
-                ),
-                Err(_) => people.extend(
-                    batch
-                        .iter()
-                        .map(|user| (*user, Person { name: "?".into(), email: String::new() })),
-                ),
+                Ok(known) => contacts.extend(known.value),
+                Err(_) => contacts.extend(batch.iter().map(unknown)),
             }
         }
-        people
+        contacts
     }
+}
+
+pub fn people_of(contacts: Vec<Contact>) -> People {
+    let person = |one: Contact| (one.user, Person { name: one.name, email: one.email });
+    contacts.into_iter().map(person).collect()
+}
+
+fn joined_accounts(contacts: &[Contact]) -> Vec<UserId> {
+    Vec::from_iter(BTreeSet::from_iter(contacts.iter().filter_map(|one| one.joined)))
+}
+
+/// A guest who has joined an account is reached at its address. Their own may be somebody else's by
+/// now, so they have none while their account is not known.
+fn with_present_addresses(mut contacts: Vec<Contact>, accounts: Vec<Contact>) -> Vec<Contact> {
+    let accounts = people_of(accounts);
+    for contact in &mut contacts {
+        if let Some(account) = contact.joined.and_then(|account| accounts.get(&account)) {
+            contact.email.clone_from(&account.email);
+        }
+    }
+    contacts
 }

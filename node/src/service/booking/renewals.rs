@@ -20,6 +20,7 @@ use boxoffice_ledger::time::Timestamp;
 use crate::service::Service;
 use crate::service::base::context::linearizable;
 use crate::service::base::input::invalid;
+use crate::service::base::users::people_of;
 
 /// What a request for renewals must send, and its result if no place is taken meanwhile.
 pub(super) struct RenewalPlan {
@@ -71,8 +72,8 @@ impl Service {
 
         let old = self.read_season(cx, from).await?;
         // A buyer who seemed to have no address would never get the link.
-        let people =
-            self.current_people(cx, old.bought.iter().map(|one| one.buyer).collect()).await?;
+        let buyers = old.bought.iter().map(|one| one.buyer).collect();
+        let people = people_of(self.present_contacts(linearizable(cx), buyers).await?);
         self.scan_sale(cx, move || sale.map(|sale| plan(&sale, old, people))).await
     }
 

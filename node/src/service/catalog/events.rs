@@ -158,6 +158,7 @@ impl Events for Service {
             // The seats and capacities of a bundle are only what its dates have lent.
             if event.bundle().is_none() {
                 event.terms.blocked = terms.blocked;
+                Box::pin(self.drop_single_blocks(linearizable(cx), &mut event)).await?;
                 let mut plan = Plan::clone(self.find_layout(cx, event.plan).await?.plan());
                 plan.areas
                     .iter_mut()

@@ -90,6 +90,7 @@ impl Service {
             TransferStep::OfferWithdrawn => ("all-offer-withdrawn", FluentArgs::new()),
             TransferStep::Given => ("all-given", FluentArgs::new()),
             TransferStep::Received => ("all-received", FluentArgs::new()),
+            TransferStep::NewCodes => ("all-new-codes", FluentArgs::new()),
             TransferStep::NewCode => ("all-new-code", FluentArgs::new()),
         };
         if notice.to.is_none() {

@@ -28,12 +28,12 @@ impl Service {
     pub(super) async fn mail_link(&self, cx: Context, number: u64) -> Result<bool, SendError> {
         let draft = self.links.requests.lock().get(number).cloned();
         let Some(Draft { request, id, earlier }) = draft else { return Ok(false) };
-        let (address, purpose) = match request {
+        let (address, purpose, guest) = match request {
             LinkRequest::Written(email) => {
                 let validity = self.validity(cx, &email).await?;
                 return self.send_while_valid(*email, validity).await;
             }
-            LinkRequest::Recovery(address, purpose) => (address, purpose),
+            LinkRequest::Recovery(address, purpose, guest) => (address, purpose, guest),
         };
         if let Some(email) = earlier {
             let validity = self.validity(cx, &email).await?;
@@ -42,7 +42,7 @@ impl Service {
             }
         }
 
-        let Some(email) = self.recovery_email(cx, &address, purpose).await? else {
+        let Some(email) = self.recovery_email(cx, &address, purpose, guest).await? else {
             return Ok(false);
         };
         let email = Email { id, ..email };

@@ -288,6 +288,7 @@ impl Service {
                 let tickets = match notice.news {
                     NoticeKind::Ordered(order)
                     | NoticeKind::SeatsChanged(order)
+                    | NoticeKind::NewCodes(order)
                     | NoticeKind::Imported(order) => {
                         self.mailed_orders(cx, account, &[order]).await?
                     }
@@ -296,9 +297,10 @@ impl Service {
                     }
                     _ => Vec::new(),
                 };
-                let is_outdated =
-                    matches!(notice.news, NoticeKind::NewCode(_) | NoticeKind::SeatsChanged(_))
-                        && tickets.is_empty();
+                let is_outdated = matches!(
+                    notice.news,
+                    NoticeKind::NewCode(_) | NoticeKind::NewCodes(_) | NoticeKind::SeatsChanged(_)
+                ) && tickets.is_empty();
                 Ok(email.filter(|_| !is_outdated).map(|email| Email { to, tickets, ..email }))
             }
         }
@@ -629,8 +631,8 @@ impl Service {
 /// Whether the recipient's wallet files now show an old code, seat or date. Nothing updates them.
 fn outdates_wallet_files(notice: &Notice) -> bool {
     match notice.news {
-        NoticeKind::NewCode(_) | NoticeKind::SeatsChanged(_) => true,
-        NoticeKind::AllDates(_, TransferStep::NewCode) => true,
+        NoticeKind::NewCode(_) | NoticeKind::NewCodes(_) | NoticeKind::SeatsChanged(_) => true,
+        NoticeKind::AllDates(_, TransferStep::NewCode | TransferStep::NewCodes) => true,
         NoticeKind::OfferExpired(_) | NoticeKind::AllDates(_, TransferStep::OfferExpired) => {
             notice.to.is_none()
         }

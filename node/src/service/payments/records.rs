@@ -18,7 +18,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{AccountCommand, CatalogCommand, Role};
+use boxoffice_ledger::command::{AccountCommand, CatalogCommand, ImportCommand, Role};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{Order, order_of};
 use boxoffice_ledger::model::tickets::TicketState;
@@ -33,6 +33,7 @@ use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::with_half_the_time;
+use crate::service::base::input::part_of;
 use crate::service::base::writes::{audited, unconfirmed};
 use matcher::Matcher;
 
@@ -219,8 +220,17 @@ impl Records for Service {
             return Err(wrong(StateReason::Void, "the order has no valid ticket"));
         }
         if self.replicas.catalog.read().first_reply(write.request).is_none() {
-            self.write_account(cx, user, &AccountCommand::MailTickets { user, order: Some(order) })
-                .await?;
+            let command = if found.order.import.is_some() {
+                let (request, event) = (part_of(write, "mail").request, found.event);
+                AccountCommand::Import(ImportCommand::Mail {
+                    request,
+                    event,
+                    orders: vec![(user, order)],
+                })
+            } else {
+                AccountCommand::MailTickets { user, order: Some(order) }
+            };
+            self.write_account(cx, user, &command).await?;
         }
         self.audit_export(write, Some(found.event), &format!("mailed {order} again"))
             .await

@@ -92,6 +92,6 @@ impl Service {
 
 /// Sellers refund only sales of the counter.
 fn check_staff(caller: Caller, order: &Order, input: &RefundInput) -> BackendResult<()> {
-    let is_at_counter = order.in_person.is_some() && !input.block && !input.write_off;
+    let is_at_counter = order.is_sold_at_counter() && !input.block && !input.write_off;
     check_role(caller, if is_at_counter { Role::Seller } else { Role::Coordinator })
 }

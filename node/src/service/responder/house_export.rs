@@ -41,6 +41,7 @@ fn entry_of(account: &Account) -> CustomerEntry {
             name: account.name.clone(),
             email: account.email.to_string(),
             language: account.language,
+            joined: account.joined_account(),
         },
         is_guest: account.role == Role::Guest,
         is_confirmed: account.email_confirmed,

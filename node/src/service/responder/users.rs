@@ -112,6 +112,7 @@ impl Local<'_> {
                     name: known.name.clone(),
                     email: known.email.to_string(),
                     language: known.language,
+                    joined: known.joined_account(),
                 }));
             }
             tokio::task::yield_now().await;

@@ -101,7 +101,7 @@ impl Service {
 
     /// The tickets of the same seat on the dates that a request reaches, last date first; `None` if
     /// the ticket belongs to no bundle.
-    async fn tickets_of_seat(
+    pub(super) async fn tickets_of_seat(
         &self,
         cx: Context,
         ticket: &TicketRecord,
@@ -125,7 +125,7 @@ impl Service {
         Ok(Some(dates.into_iter().map(|date| on(date.id)).collect()))
     }
 
-    async fn current_ticket(
+    pub(super) async fn current_ticket(
         &self,
         cx: Context,
         event: EventId,
@@ -135,7 +135,11 @@ impl Service {
         Ok(found.value.map(|found| found.ticket))
     }
 
-    async fn event_of_ticket(&self, cx: Context, ticket: TicketId) -> BackendResult<EventId> {
+    pub(super) async fn event_of_ticket(
+        &self,
+        cx: Context,
+        ticket: TicketId,
+    ) -> BackendResult<EventId> {
         let found = self.find_order(cx, order_of(ticket).0, None).await?;
         found.map(|found| found.value.event).ok_or(Failure::NotFound("ticket"))
     }
@@ -145,7 +149,7 @@ impl Service {
 ///
 /// # Errors
 /// If the request must end.
-fn reason_to_skip(failure: &Failure) -> BackendResult<Option<StateReason>> {
+pub(super) fn reason_to_skip(failure: &Failure) -> BackendResult<Option<StateReason>> {
     match failure {
         Failure::Replayed(first) => reason_to_skip(first),
         Failure::Rejected(Rejection::StateRefused { reason, .. }, _) => {
@@ -157,8 +161,13 @@ fn reason_to_skip(failure: &Failure) -> BackendResult<Option<StateReason>> {
     }
 }
 
-fn date_ticket(event: EventId, ticket: TicketId, reason: Option<StateReason>) -> DateTicketView {
-    DateTicketView { ticket: Text(ticket), event: Text(event), reason: reason.map(Named) }
+pub(super) fn date_ticket(
+    event: EventId,
+    ticket: TicketId,
+    reason: Option<StateReason>,
+) -> DateTicketView {
+    let position = order_of(ticket).1 + 1;
+    DateTicketView { ticket: Text(ticket), event: Text(event), position, reason: reason.map(Named) }
 }
 
 fn with_dates<T>(done: Written<T>, all_dates: Option<AllDatesView>) -> Written<Changed<T>> {

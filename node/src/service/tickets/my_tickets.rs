@@ -143,6 +143,18 @@ impl Tickets for Service {
         Ok(read.map(|view| self.for_holder(caller, view)))
     }
 
+    async fn outdated_codes(&self, cx: Context, codes: &[String]) -> BackendResult<Vec<TicketId>> {
+        let passes = Vec::from_iter(codes.iter().filter_map(|code| self.keyring.verify(code)));
+        let mut outdated = Vec::new();
+        for pass in passes {
+            let found = self.ask_event(cx, pass.event).ticket(pass.event, pass.ticket).await?.value;
+            let is_outdated =
+                found.is_some_and(|it| it.ticket.void || it.ticket.epoch > pass.epoch);
+            outdated.extend(is_outdated.then_some(pass.ticket));
+        }
+        Ok(outdated)
+    }
+
     async fn draw_ticket(
         &self,
         cx: Context,

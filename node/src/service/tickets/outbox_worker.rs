@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_cluster_config::limits::BATCH_BYTES_MAX;
+use boxoffice_cluster_config::limits::{BATCH_BYTES_MAX, COMMAND_BYTES_MAX};
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{AccountCommand, Delivery, SeatCommand};
 use boxoffice_ledger::ids::Slot;
@@ -24,6 +24,10 @@ use crate::service::base::workers::{PAUSE, Worker, leads, wait_for_work, write};
 /// A command takes no more records from this size on, so that two commands fit into one entry. A
 /// ticket has about 150 bytes.
 const FULL_BYTES: usize = BATCH_BYTES_MAX * 3 / 8;
+
+/// A full command still takes the rest of an order's tickets, up to this size. Their holder then
+/// gets one e-mail about a change of them all.
+const WHOLE_ORDER_BYTES: usize = COMMAND_BYTES_MAX / 4;
 
 /// Commands per user group and round. With four user groups, that is 60,000 tickets per second.
 const COMMANDS_MAX: usize = 16;
@@ -217,11 +221,20 @@ impl Payload {
         self.bytes >= FULL_BYTES
     }
 
+    fn takes(&self, record: &Delivery) -> bool {
+        match (self.records.last(), record) {
+            (Some(Delivery::Ticket(last)), Delivery::Ticket(next)) if last.order == next.order => {
+                self.bytes < WHOLE_ORDER_BYTES
+            }
+            _ => !self.is_full(),
+        }
+    }
+
     /// Adds the next records of a slot, as many as fit.
     fn add<'a>(&mut self, target: u32, records: impl Iterator<Item = (u64, &'a Delivery)>) {
         let mut last = None;
         for (sequence, record) in records {
-            if self.is_full() {
+            if !self.takes(record) {
                 break;
             }
             self.bytes += record.encoded_len();

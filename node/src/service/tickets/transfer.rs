@@ -3,12 +3,12 @@
 //! offers.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Changed, Context, Failure, Freshness, Page, Read, TicketPage,
-    TicketTarget, TicketView, Transfer, Transfers, WriteContext, Written,
+    AllDatesView, BackendResult, Caller, Changed, Context, Failure, Freshness, Page, Read,
+    TicketPage, TicketTarget, TicketView, Transfer, Transfers, WriteContext, Written,
 };
 use boxoffice_ledger::accounts::{Account, Joined};
 use boxoffice_ledger::command::{Role, SeatCommand};
-use boxoffice_ledger::ids::{Request, RequestId, UserId};
+use boxoffice_ledger::ids::{Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::{
     AllDates, OFFER_TTL, TicketAction, TicketOutcome, TicketRecord,
 };
@@ -81,6 +81,15 @@ impl Transfers for Service {
             )
         };
         self.on_tickets(write, target, Purpose::NewCode, replace).await
+    }
+
+    async fn replace_codes(
+        &self,
+        write: WriteContext,
+        tickets: Vec<TicketId>,
+        is_for_all_dates: bool,
+    ) -> BackendResult<Written<AllDatesView>> {
+        Box::pin(self.replace_order_codes(write, tickets, is_for_all_dates)).await
     }
 
     async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {

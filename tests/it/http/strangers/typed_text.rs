@@ -44,7 +44,8 @@ const ALIKE: [&str; 7] = [
     "new-date changed",
     "reset account-tickets",
     "offered offer-withdrawn offer-expired all-offered all-offer-withdrawn all-offer-expired",
-    "new-code all-new-code renewal renewal-sooner renewal-ended renewal-cancelled",
+    "new-code new-codes all-new-code all-new-codes renewal renewal-sooner renewal-ended \
+     renewal-cancelled",
     "confirm-email confirm-new-email address-code create-account-link",
 ];
 

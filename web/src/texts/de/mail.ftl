@@ -184,7 +184,7 @@ payment-failed = Deine Zahlung ist fehlgeschlagen. Deshalb ist deine Bestellung 
 charged-back = Deine Bank hat die Zahlung für diese Bestellung zurückgebucht, deshalb gelten die Tickets nicht mehr.
     .subject = Deine Tickets für { $name } gelten nicht mehr
 total = Summe: { $total }
-total-with-tax = { total }, enthält { $tax } Steuer ({ $percent } %)
+total-with-tax = { total }, enthält { $tax } Steuer ({ $percent } %)
 total-with-fee =
     { total }
     Darin enthalten: { $parts }.
@@ -236,7 +236,7 @@ refunded-cancelled = { cancelled } { $outcome }
 amount-including = { $amount } (darin { $parts })
 part-fee-tax = { part-tax } auf die Gebühr
 part-fee = eine Gebühr von { $fee }
-part-tax = { $tax } Steuer zu { $percent } %
+part-tax = { $tax } Steuer zu { $percent } %
 back-free = Die Tickets waren kostenlos, deshalb gibt es nichts zu erstatten.
 back-collect = Die Kasse zahlt dir { $amount } zurück. Bitte hole das Geld dort ab.
 back-disputed = Du hast diese Zahlung angefochten, deshalb entscheidet deine Bank über das Geld. Wenn sie es dir nicht zurückgibt, schuldet dir der Veranstalter die Erstattung.
@@ -372,6 +372,12 @@ all-received =
     { tickets-link }
     .subject = Deine Tickets für { $name }
     .button = { view-tickets }
+all-new-codes =
+    Mehrere deiner Plätze haben neue QR-Codes für die kommenden Termine. Frühere Codes, PDFs und Ausdrucke davon gelten nicht mehr.
+
+    { tickets-link }
+    .subject = Neue Codes für deine Tickets für { $name }
+    .button = { view-tickets }
 all-new-code =
     Deine Tickets für die kommenden Termine haben neue QR-Codes. Frühere Codes, PDFs und Ausdrucke gelten nicht mehr.
 
@@ -401,6 +407,8 @@ received = Das Ticket gehört jetzt dir. Es hat einen neuen QR-Code, und früher
     .subject = Dein Ticket für { $name }
 new-code = Dein Ticket hat einen neuen QR-Code. Frühere Codes, PDFs und Ausdrucke gelten nicht mehr.
     .subject = Neuer Code für dein Ticket für { $name }
+new-codes = Mehrere deiner Tickets haben neue QR-Codes. Nutze ab jetzt die Tickets in dieser E-Mail: Frühere Codes, PDFs und Ausdrucke der geänderten Tickets gelten nicht mehr.
+    .subject = Neue Codes für deine Tickets für { $name }
 seats-changed = Deine Plätze haben sich geändert. Nutze ab jetzt die Tickets in dieser E-Mail: Frühere QR-Codes, PDFs und Ausdrucke der geänderten Tickets gelten nicht mehr.
     .subject = Deine neuen Plätze für { $name }
 given = Das Ticket, das du angeboten hast, wurde angenommen. Dein QR-Code dafür gilt nicht mehr.

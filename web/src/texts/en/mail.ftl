@@ -358,6 +358,12 @@ all-received =
     { tickets-link }
     .subject = Your tickets for { $name }
     .button = { view-tickets }
+all-new-codes =
+    Several of your seats have new QR codes for the coming dates. Earlier codes, PDFs and printouts of them are no longer valid.
+
+    { tickets-link }
+    .subject = New codes for your tickets for { $name }
+    .button = { view-tickets }
 all-new-code =
     Your tickets for the coming dates have new QR codes. Earlier codes, PDFs and printouts of them are no longer valid.
 
@@ -387,6 +393,8 @@ received = The ticket is now yours. It has a new QR code, and earlier ones are n
     .subject = Your ticket for { $name }
 new-code = Your ticket has a new QR code. Earlier codes, PDFs and printouts of it are no longer valid.
     .subject = New code for your ticket for { $name }
+new-codes = Several of your tickets have new QR codes. Use the tickets in this e-mail from now on: earlier codes, PDFs and printouts of the changed ones are no longer valid.
+    .subject = New codes for your tickets for { $name }
 seats-changed = Your places have changed. Use the tickets in this e-mail from now on: earlier QR codes, PDFs and printouts of the changed tickets are no longer valid.
     .subject = Your new places for { $name }
 given = The ticket that you offered was accepted. Your QR code for it is no longer valid.

@@ -135,6 +135,8 @@ pub struct TicketTypeBody {
     /// Whether it is only sold together with a ticket that does not have this condition, as for a
     /// companion.
     accompanied: Option<bool>,
+    /// Whether buyers get it only for a seat of the kind `companion`.
+    companion_seats_only: Option<bool>,
     /// What the gate shows with such a ticket, such as "Check student card".
     #[schemars(length(max = GATE_NOTE_CHARS_MAX))]
     gate_note: Option<String>,
@@ -304,6 +306,7 @@ impl TicketTypeBody {
             price,
             per_order_max: self.per_order_max.or((is_free && is_accompanied).then_some(1)),
             is_accompanied,
+            is_for_companion_seats: self.companion_seats_only.filter(|is_tied| *is_tied),
             gate_note: check.optional_line(
                 &field("gate_note"),
                 self.gate_note.as_deref().unwrap_or_default(),

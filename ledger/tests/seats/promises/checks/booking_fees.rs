@@ -108,6 +108,15 @@ fn check_tax_of_tickets(old: &Order, new: &Order) -> Checked {
 }
 
 fn check_shares(sale: &EventSale) -> Checked {
+    let (takings, parts) = (sale.takings(), sale.report(|_| ()).settlement);
+    let owed = sale.orders().filter(|order| order.import.is_none()).map(|order| order.owed());
+    require!(
+        parts.fee + parts.artist_share + parts.owed + parts.written_off == takings.net()
+            && parts.owed == owed.sum::<u64>() as i64,
+        "the net is divided into what is earned, owed and written off",
+        "{parts:?} of {takings:?}"
+    );
+
     let Some(terms) = sale.bundle() else { return Ok(()) };
     let mut total = EarnedShare::default();
     for date in &terms.dates {
@@ -117,15 +126,14 @@ fn check_shares(sale: &EventSale) -> Checked {
         let parts = (0..order.tickets.len()).map(|ordinal| order.open_parts(terms, ordinal));
         parts.map(|dates| u64::from(dates.0.count_ones())).sum()
     };
-    let takings = sale.takings();
     let expected = EarnedShare {
         tickets: sale.orders().map(open).sum(),
-        amount: takings.net() - takings.fee(),
-        tax: takings.tax - takings.fee_tax(),
+        amount: parts.artist_share,
+        tax: parts.artist_share_tax,
     };
     require!(
         total == expected,
-        "the shares of the dates add up to the bundle without its fee",
+        "the shares of the dates add up to the artist's share of the bundle",
         "{total:?}, not {expected:?}"
     );
     Ok(())

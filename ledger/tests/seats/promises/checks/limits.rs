@@ -4,6 +4,7 @@
 
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::plan::SeatKind;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
 use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::states::HoldState;
@@ -103,6 +104,18 @@ fn check_new_hold(
 }
 
 fn check_types(sale: &EventSale, hold: &HoldInfo) -> Checked {
+    for (at, ticket) in hold.tickets.iter().flatten().enumerate() {
+        let chosen = ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number));
+        let seats =
+            sale.plan().sections.iter().flat_map(|one| &one.rows).flat_map(|row| &row.seats);
+        let seat = hold.seats.get(at).and_then(|seat| seats.clone().nth(seat.0 as usize));
+        require!(
+            chosen.is_none_or(|one| one.is_for_companion_seats.is_none())
+                || seat.is_some_and(|seat| seat.kind == SeatKind::Companion),
+            "a companion's type is on a companion seat",
+            "{hold:?}"
+        );
+    }
     let types = hold.tickets.iter().flatten().filter_map(|ticket| ticket.ticket_type);
     for number in types.clone() {
         let count = types.clone().filter(|other| *other == number).count() as u64;

@@ -98,7 +98,11 @@ pub(super) fn transfer(turn: &mut Turn<'_>) -> Option<()> {
     let user = number_of(record.user)?;
     if record.offer.is_none() {
         if turn.one_in(4) {
-            turn.request(format!("reissue {ticket} user={user}"));
+            let all = turn.tickets(order).join(" ");
+            turn.request(format!(
+                "reissue {} user={user}",
+                if all.is_empty() { ticket } else { all }
+            ));
             return Some(());
         }
         turn.request(format!("offer {ticket} user={user} to=friend@x"));
@@ -128,7 +132,7 @@ pub(super) fn choose_types(turn: &mut Turn<'_>, hold: &str, user: u64, count: us
     if turn.sale().bundle().is_some() && turn.one_in(2) {
         types[0] = "Club";
     }
-    types.extend((1..count).map(|_| turn.pick(["Child", "Flat", "Baby", "Baby"])));
+    types.extend((1..count).map(|_| turn.pick(["Child", "Flat", "Baby", "Baby", "Carer"])));
     turn.request(format!("types {hold} {} user={user}", types.join(" ")));
 }
 

@@ -9,7 +9,8 @@ use crate::price;
 use crate::render::order_name;
 use crate::script::ticket_id;
 
-const TYPES: &str = "type=Child:50% type=Flat:1500 type=Baby:0:max1:accompanied";
+const TYPES: &str =
+    "type=Child:50% type=Flat:1500 type=Baby:0:max1:accompanied type=Carer:0:companion";
 
 const CODES: [&str; 4] = [
     "ONCE percent=5000 each=1",

@@ -19,7 +19,6 @@ use boxoffice_macros::async_trait;
 use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
-use crate::service::base::groups::by_group;
 use crate::service::base::replies::{Contact, CustomerEntry};
 use crate::tickets::pass::Pass;
 
@@ -33,13 +32,8 @@ impl HouseExport for Service {
         cx: Context,
         users: Vec<UserId>,
     ) -> BackendResult<HashMap<UserId, ContactDetails>> {
-        let mut found = HashMap::with_capacity(users.len());
-        let groups = by_group(users, |user| self.user_group(*user));
-        for (group, users) in groups {
-            let known = self.ask(cx, group).people(users).await?.value;
-            found.extend(known.into_iter().map(|contact| (contact.user, details_of(contact))));
-        }
-        Ok(found)
+        let known = self.present_contacts(cx, users).await?;
+        Ok(known.into_iter().map(|contact| (contact.user, details_of(contact))).collect())
     }
 
     fn exported_code(&self, event: &Event, ticket: &TicketRecord) -> String {
