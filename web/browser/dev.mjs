@@ -46,6 +46,15 @@ export async function startDev(
   return { ...ready, stop, control, providerSums: () => providerSums(ready.provider) };
 }
 
+/** The same, for a test that makes its events through the API. */
+export async function startDevWithAdmin() {
+  const dev = await startDev(ADMIN);
+  const { call } = await import("./cluster.mjs");
+  const token = dev.claim.split("/").pop();
+  await call("POST", "/admin/claim", { body: { token, name: "Grace Hopper", ...ADMIN } });
+  return dev;
+}
+
 async function askProvider({ url, key_file: keyFile }, what, options = {}) {
   const headers = { Authorization: `Bearer ${(await readFile(keyFile, "utf8")).trim()}` };
   const response = await fetch(`${url}/sandbox/${what}`, { headers, ...options });

@@ -59,11 +59,14 @@ for (const [name, options] of Object.entries({
     await heading(page, "You’re offline");
     await press(page, "Show my tickets");
     await press(page, "Log out and remove the tickets from this device");
+    await press(page, "Log out and remove them");
     await page.getByText("You are still logged in").waitFor();
     await page.reload();
     await heading(page, "Midnight Radio");
     await setOffline(page, false);
     await press(page, "Log out and remove the tickets from this device");
+    await assertAccessible(page);
+    await press(page, "Log out and remove them");
     await page.getByText("Log in to see them").waitFor();
     assert.equal(
       await page.evaluate(async () => (await fetch("/session/refresh", { method: "POST" })).status),

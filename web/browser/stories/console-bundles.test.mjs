@@ -312,11 +312,13 @@ scenario("all codes are replaced once, whoever has the seats", async (device) =>
 
   await page.goto(`/console/e/${bundle.id}/orders/${order.id}`);
   await press(page, "Replace the codes");
-  const lastSeat = `**/ticket/${order.tickets[2]}/reissue*`;
-  await page.route(lastSeat, (route) => route.fulfill({ status: 400, json: { code: "invalid" } }));
+  const loseReply = async (route) => {
+    await route.fetch();
+    await route.fulfill({ status: 400, json: { code: "invalid" } });
+  };
+  await page.route("**/reissue", loseReply, { times: 1 });
   await press(page, "Replace");
   await page.locator("dialog [role=alert]").filter({ hasText: /./ }).waitFor();
-  await page.unroute(lastSeat);
   await press(page, "Replace");
   await see(page, "seat 2: The ticket is offered to someone.");
   await check(page);

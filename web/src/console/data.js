@@ -23,6 +23,7 @@ const seen = new Map();
  * @type {Map<string, string>}
  */
 const keys = new Map();
+session.forgetters.add(() => (seen.clear(), keys.clear()));
 
 /**
  * @param {string} path
@@ -31,8 +32,18 @@ const keys = new Map();
 const withParameter = (path, parameter) => `${path}${path.includes("?") ? "&" : "?"}${parameter}`;
 
 /** @param {string} path */
-export const read = (path) =>
+const get = (path) =>
   api.get(path.startsWith("/layout/") ? path : withParameter(path, "consistency=linearizable"));
+
+/**
+ * A list comes whole, unless the path has a `limit`.
+ * @param {string} path
+ */
+export async function read(path) {
+  const first = await get(path);
+  const isPart = first?.object === "list" && first.has_more && !/[?&]limit=/.test(path);
+  return isPart ? readPages(path, Infinity) : first;
+}
 
 /**
  * All items of a list. One that moves to another page meanwhile counts once.
@@ -40,7 +51,7 @@ export const read = (path) =>
  * @returns {Promise<any[]>}
  */
 export const readAll = async (path) => [
-  ...new Map((await readPages(path, Infinity)).data.map((item) => [item.id, item])).values(),
+  ...new Map((await readPages(path, Infinity)).data.map((one) => [one.id ?? one, one])).values(),
 ];
 
 /**
@@ -50,9 +61,9 @@ export const readAll = async (path) => [
  */
 async function readPages(path, pages) {
   const start = withParameter(path, "limit=100");
-  let list = await read(start);
+  let list = await get(start);
   for (let page = 1; page < pages && list.next_cursor; page++) {
-    const next = await read(`${start}&cursor=${encodeURIComponent(list.next_cursor)}`);
+    const next = await get(`${start}&cursor=${encodeURIComponent(list.next_cursor)}`);
     list = { ...next, data: [...list.data, ...next.data] };
   }
   return list;
@@ -145,14 +156,28 @@ export function useLoad(name, load, everyMs = null, pages = 1) {
 export const useRead = (path, everyMs = null) => useLoad(path, () => read(path ?? ""), everyMs);
 
 /**
- * The first pages of a list, as one.
+ * All items of a list.
  * @template T
  * @param {string | null} path
- * @param {{pages?: number, everyMs?: number}} [options]
+ * @param {number | null} [everyMs]
+ * @returns {Read<T[]>}
+ */
+export const useList = (path, everyMs = null) =>
+  useLoad(path && `all ${path}`, () => readAll(path ?? ""), everyMs);
+
+/**
+ * The pages of a long list that the user has asked for, as one. Only for a table that ends with a
+ * `ListEnd`: what counts or acts on the items needs `useList`.
+ * @template T
+ * @param {string | null} path
+ * @param {number | null} [everyMs]
  * @returns {Read<List<T>> & {more: () => void}}
  */
-export function useList(path, { pages: first = 1, everyMs } = {}) {
-  const [pages, setPages] = useState(first);
+export function usePages(path, everyMs = null) {
+  const [pages, setPages] = useState(1);
   const load = () => readPages(path ?? "", pages);
-  return { ...useLoad(path, load, everyMs ?? null, pages), more: () => setPages(pages + 1) };
+  return {
+    ...useLoad(path && `pages ${path}`, load, everyMs, pages),
+    more: () => setPages(pages + 1),
+  };
 }

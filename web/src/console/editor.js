@@ -113,7 +113,7 @@ function useAutosave(binding, draft) {
  */
 function useDefaults({ form, set, newest }) {
   /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
-  const venues = useList("/venue", { pages: 10 });
+  const venues = useList("/venue");
   const { events, isLoaded } = useEarlierEvents();
   const lastAt = (/** @type {string} */ id) => events.find(({ venue }) => venue.id === id);
   const currency =
@@ -124,7 +124,7 @@ function useDefaults({ form, set, newest }) {
   useLayoutEffect(() => {
     if (isLoaded && newest().isFeeGuessed && !isSame(fee, form.fee)) set("", { ...newest(), fee });
   });
-  return (venues.data?.data ?? []).map((venue) => {
+  return (venues.data ?? []).map((venue) => {
     const last = lastAt(venue.id);
     return venue.layout || !last || last.sale?.seats === 0
       ? venue

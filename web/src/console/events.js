@@ -5,7 +5,7 @@ import { colorsOf } from "../shared/poster.js";
 import { session } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { html, useState } from "../vendor/preact.js";
-import { useList } from "./data.js";
+import { usePages } from "./data.js";
 import { Import } from "./import/events.js";
 import { Choices, Head, ListEnd, Opens, State, stateOf, Table } from "./parts.js";
 import { dayOf, MissingEnd, shiftText } from "./times.js";
@@ -20,10 +20,10 @@ import { dayOf, MissingEnd, shiftText } from "./times.js";
 
 export function Events() {
   const [when, setWhen] = useState("upcoming");
-  /** @type {Record<string, ReturnType<typeof useList<Managed>>>} */
+  /** @type {Record<string, ReturnType<typeof usePages<Managed>>>} */
   const lists = {
-    upcoming: useList("/user/event?when=upcoming", { everyMs: 15_000 }),
-    past: useList("/user/event?when=past"),
+    upcoming: usePages("/user/event?when=upcoming", 15_000),
+    past: usePages("/user/event?when=past"),
   };
   const all = Object.values(lists).flatMap((list) => list.data?.data ?? []);
   const mayManage = session.hasRole("coordinator");

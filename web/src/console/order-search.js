@@ -4,7 +4,7 @@ import { ApiError } from "../shared/api.js";
 import { money, shortDate, startText } from "../shared/format.js";
 import { t } from "../shared/texts.js";
 import { html, useState } from "../vendor/preact.js";
-import { useList } from "./data.js";
+import { usePages } from "./data.js";
 import { receiptOf } from "./event/print.js";
 import { Head, Input, ListEnd, reasonOf, Table } from "./parts.js";
 
@@ -25,8 +25,8 @@ export function OrderSearch() {
   // The search is in the history, not the URL: it survives going back, and keeps addresses out of
   // bookmarks.
   const [asked, setAsked] = useState(/** @type {string} */ (history.state?.buyer ?? ""));
-  /** @type {ReturnType<typeof useList<Schema<"OrderMatch">>>} */
-  const list = useList(asked ? `/order?q=${encodeURIComponent(asked)}` : null);
+  /** @type {ReturnType<typeof usePages<Schema<"OrderMatch">>>} */
+  const list = usePages(asked ? `/order?q=${encodeURIComponent(asked)}` : null);
   const onSubmit = (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
     event.preventDefault();
     const typed = String(new FormData(event.currentTarget).get("q")).replace(/\s+/g, " ").trim();

@@ -96,11 +96,11 @@ export function Table({ label, head, rows, right = [], main }) {
 
 /**
  * What follows a list: its error, a text if it is empty, or a button for more.
- * @param {{list: any, empty?: string}} props
+ * @param {{list: any, empty?: string}} props `list` is from `useList`, `usePages` or `useRead`
  */
 export const ListEnd = ({ list, empty }) => html`
   <${Failure} error=${list.error} retry=${list.reload} />
-  ${empty && list.data?.data.length === 0 && html`<p class="soft">${empty}</p>`}
+  ${empty && (list.data?.data ?? list.data)?.length === 0 && html`<p class="soft">${empty}</p>`}
   ${list.data?.has_more && html`
     <p><button type="button" class="link" onClick=${list.more}>${t("show-more")}</button></p>
   `}

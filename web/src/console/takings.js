@@ -24,7 +24,7 @@ export function Takings() {
    * A series that has sold only through bundles has no line of its own.
    * @type {ReturnType<typeof useList<Schema<"MonthEvent">>>}
    */
-  const upcoming = useList("/user/event?when=upcoming", { pages: 10 });
+  const upcoming = useList("/user/event?when=upcoming");
   const takings = isFresh && !error ? data : undefined;
   const lines = takings ? linesOf(takings) : [];
   // The choices of earlier responses stay, so that the menus do not change while a month loads.
@@ -34,7 +34,7 @@ export function Takings() {
     series: new Map(),
   }));
   if (data?.first_month) known.months.add(data.first_month);
-  const published = (upcoming.data?.data ?? []).filter(({ state }) => state !== "draft");
+  const published = (upcoming.data ?? []).filter(({ state }) => state !== "draft");
   for (const event of [...(data?.lines ?? []).map((line) => line.event), ...published]) {
     const first = known.series.get(event.series ?? "");
     if (event.series && (!first || event.starts_at < first.starts_at))

@@ -40,7 +40,7 @@ export function Team() {
   return html`
     <${Head} title=${t("c-nav-team")} />
     <div class="stack">
-      <${Accounts} label=${t("c-nav-team")} accounts=${list.data?.data ?? []} />
+      <${Accounts} label=${t("c-nav-team")} accounts=${list.data ?? []} />
       <${ListEnd} list=${list} />
     </div>
     <${Section}
@@ -71,7 +71,7 @@ function Search() {
   return html`
     <${Fields} submit=${t("c-find")} fields=${fields} send=${find} />
     <div class="stack" aria-live="polite">
-      ${list.data?.data.map(found)}
+      ${list.data?.map(found)}
       <${ListEnd} list=${list} empty=${t("c-no-account")} />
     </div>
   `;

@@ -91,7 +91,7 @@ export function TimeQuestions({ event }) {
   const [from, to] = [-DAY, DAY].map((ms) => new Date(Date.parse(starts_at) + ms).toISOString());
   /** @type {ReturnType<typeof useList<FullEvent>>} */
   const near = useList(`/event?venue=${event.venue.id}&from=${from}&to=${to}&expand=venue`);
-  const others = (near.data?.data ?? []).filter(
+  const others = (near.data ?? []).filter(
     (other) => other.id !== id && dayOf(other) === dayOf(event),
   );
   const set = (/** @type {object} */ start) => () =>

@@ -35,7 +35,7 @@ const change = ({ id, version }, values) =>
 export function Venues() {
   /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
   const list = useList("/venue");
-  const rows = (list.data?.data ?? [])
+  const rows = (list.data ?? [])
     .toSorted((a, b) => a.name.localeCompare(b.name))
     .map((venue) => [
       html`<b>${venue.name}</b>`,

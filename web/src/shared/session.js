@@ -2,7 +2,16 @@
 // reload, the HttpOnly refresh cookie gets a new one.
 
 import { ApiError, newKey } from "./api.js";
-import { hasLoginCookie, removeLoginCookie, stored, tabStore, TICKETS, USER } from "./storage.js";
+import {
+  hasLoginCookie,
+  removeLoginCookie,
+  stored,
+  storedHolds,
+  tabStore,
+  TICKETS,
+  ticketsPlace,
+  USER,
+} from "./storage.js";
 import { t } from "./texts.js";
 
 /** @import { Schema } from "../types.js" */
@@ -11,7 +20,7 @@ import { t } from "./texts.js";
 const STAYS = /^boxoffice\.(language$|console\.)/;
 
 /** What only works in the session that stored it. */
-const OF_SESSION = /^boxoffice\.(user$|renewed$|transfer$|hold\.)/;
+const OF_SESSION = /^boxoffice\.(user$|renewed$|hold\.)/;
 
 /** When the session was last renewed, in milliseconds since the epoch. */
 const RENEWED = "boxoffice.renewed";
@@ -22,7 +31,7 @@ const SESSION_TTL = 30 * 86_400_000;
 /** A log-out sets and removes it, so that the other tabs get a `storage` event. */
 export const LOGGED_OUT = "boxoffice.logged-out";
 
-/** The transfer that a guest continues from their mailed link, as `{ticket, to, dates}`. */
+/** The transfer that a guest continues from their mailed link, as `{user, ticket, to, dates}`. */
 export const TRANSFER = "boxoffice.transfer";
 
 /** Each role has the rights of those before it. */
@@ -53,6 +62,11 @@ export class Session {
     this.registration = null;
     /** @type {Set<() => void>} */
     this.listeners = new Set();
+    /**
+     * They clear what a module remembers of the user, at a log-out in any tab.
+     * @type {Set<() => void>}
+     */
+    this.forgetters = new Set();
     /**
      * The running refresh, shared by all callers.
      * @type {Promise<boolean> | null}
@@ -128,9 +142,20 @@ export class Session {
 
   /** @param {Schema<"Session">} answer */
   enter(answer) {
+    if (answer.user.id !== this.user?.id) void this.releaseHolds();
     this.api.token = answer.access_token;
     this.set(answer.user);
     this.store.setItem(RENEWED, String(Date.now()));
+  }
+
+  /** Frees the seats of a guest who leaves the device. A hold that this fails to end expires. */
+  releaseHolds() {
+    const active = storedHolds(this.store).filter(({ hold }) => hold.state === "active");
+    const releases = (this.user?.role === "guest" && this.api.token ? active : []).map(
+      ({ event, hold }) =>
+        this.api.once("DELETE", `/event/${event}/hold/${hold.id}`, { key: newKey() }),
+    );
+    return Promise.all(releases);
   }
 
   /**
@@ -142,8 +167,10 @@ export class Session {
     const age = Date.now() - Number(this.store.getItem(RENEWED) ?? Date.now());
     const isOthers = (/** @type {string} */ key) =>
       key.startsWith(TICKETS) && stored(this.store, key).user !== user?.id;
-    if (user && user.role !== "guest" && age < SESSION_TTL)
+    if (user && user.role !== "guest" && age < SESSION_TTL) {
       this.remove((key) => !STAYS.test(key) && !isOthers(key));
+      for (const forget of this.forgetters) forget();
+    }
     this.set(null);
   }
 
@@ -225,7 +252,8 @@ export class Session {
    * @param {"password" | "tickets" | "account"} purpose
    */
   async askLink(email, purpose) {
-    await this.api.post("/user/password/reset", { email, purpose });
+    const guest = this.user?.role === "guest" ? this.user.id : undefined;
+    await this.api.post("/user/password/reset", { email, purpose, guest });
   }
 
   /**
@@ -248,6 +276,7 @@ export class Session {
    * logged in if this fails.
    */
   async logOut() {
+    await this.releaseHolds();
     await this.api.request("DELETE", "/session", { attempts: 2 }).catch((cause) => {
       // Without a user, a refresh has found that the session is over.
       if (this.user) throw new Error(t("log-out-failed"), { cause });
@@ -275,6 +304,8 @@ export class Session {
   leaveTab() {
     for (const key of tabStore.keys()) tabStore.removeItem(key);
     this.api.member = "";
+    this.registration = null;
+    for (const forget of this.forgetters) forget();
     for (const listener of this.listeners) listener();
   }
 
@@ -293,7 +324,11 @@ export class Session {
 
   /** @param {Schema<"Account"> | null} user */
   set(user) {
-    if (user?.id !== this.user?.id) this.remove((key) => OF_SESSION.test(key));
+    const last = this.user;
+    if (user?.id !== last?.id) this.remove((key) => OF_SESSION.test(key));
+    // An account's tickets open with its password, so the next user of the device needs no copy.
+    if (user && last && user.id !== last.id && last.role !== "guest")
+      this.store.removeItem(ticketsPlace(last.id));
     if (user) this.store.setItem(USER, JSON.stringify(user));
     else {
       this.api.token = null;

@@ -3,7 +3,7 @@
 import { holdCountdown } from "./format.js";
 import { loginUrl, navigate } from "./router.js";
 import { logo, sellerText, session, site, useGet, useNow, useUser } from "./shop.js";
-import { deviceStore, stored } from "./storage.js";
+import { deviceStore, storedHolds } from "./storage.js";
 import { chooseLanguage, language, LANGUAGES, t } from "./texts.js";
 import { topBar } from "./ui.js";
 import {
@@ -41,7 +41,7 @@ export function Shell({ name, query, isBare, children }) {
   const framed = () => html`
     <a class="skip" href="#main" onClick=${skip}>${t("skip")}</a>
     <${Header} name=${name} text=${(name === "search" && query.get("q")) || ""} />
-    ${!query.has("order") && html`<${RunningHolds} />`}
+    <${RunningHolds} paid=${query.has("order") ? query.get("event") : ""} />
     <main id="main" tabindex="-1">${content}</main>
     <${Footer} />
   `;
@@ -184,38 +184,52 @@ function SearchField({ text, isWanted }) {
   `;
 }
 
-const HOLD = "boxoffice.hold.";
+/**
+ * @param {number} now
+ * @param {string | null} except an event
+ */
+export const runningHolds = (now, except) =>
+  storedHolds(deviceStore).filter(
+    ({ event, hold }) => event !== except && Date.parse(hold.expires_at) > now,
+  );
 
 /**
- * The holds that the checkout has stored on this device.
- * @returns {{event: string, hold: Schema<"Hold">, name: string}[]}
+ * @param {Schema<"Hold">} hold
+ * @param {string} event its name
  */
-export function storedHolds() {
-  const keys = deviceStore.keys().filter((key) => key.startsWith(HOLD));
-  return keys
-    .map((key) => ({ name: "", ...stored(deviceStore, key), event: key.slice(HOLD.length) }))
-    .filter(({ hold }) => hold);
+export function heldText({ seats, areas = [] }, event) {
+  const places = areas.reduce((sum, area) => sum + (area.quantity ?? 0), 0);
+  return t(places > 0 ? "held-tickets" : "held-seats", { count: seats.length + places, event });
 }
 
-function RunningHolds() {
+/**
+ * Names the holds that are released when the device's guest leaves it.
+ * @param {{except?: string}} props an event
+ */
+export function EndingHolds({ except }) {
+  const line = (/** @type {{hold: Schema<"Hold">, name: string}} */ { hold, name }) => html`
+    <p class="notice" key=${hold.id}>
+      ${t("hold-would-end", { held: heldText(hold, name) })}
+    </p>
+  `;
+  const holds = runningHolds(useNow(), except ?? null);
+  return session.user?.role === "guest" && holds.map(line);
+}
+
+/** @param {{paid: string | null}} props the event whose order the page shows */
+function RunningHolds({ paid }) {
   const now = useNow();
-  const running = storedHolds().filter(({ hold }) => Date.parse(hold.expires_at) > now);
+  const running = runningHolds(now, paid);
   if (!useUser() || running.length === 0) return null;
-  const lines = running.map(({ event, hold, name }) => {
-    const places = (hold.areas ?? []).reduce((sum, area) => sum + (area.quantity ?? 0), 0);
-    return html`
+  const lines = running.map(
+    ({ event, hold, name }) => html`
       <a key=${hold.id} href="/checkout/${event}/${hold.id}">
-        <span>
-          ${t(places > 0 ? "held-tickets" : "held-seats", {
-            count: hold.seats.length + places,
-            event: name,
-          })}
-        </span>
+        <span>${heldText(hold, name)}</span>
         <span class="figures" role="timer">${holdCountdown(hold, now).text}</span>
         <span class="link">${t("pay-now")}</span>
       </a>
-    `;
-  });
+    `,
+  );
   return html`<aside class="running" ref=${topBar} aria-label=${t("held-label")}>${lines}</aside>`;
 }
 

@@ -7,11 +7,26 @@ export const USER = "boxoffice.user";
 /** The start of the place of each user's tickets in `deviceStore`. */
 export const TICKETS = "boxoffice.tickets";
 
+export const ticketsPlace = (/** @type {string} */ user) => `${TICKETS}.${user}`;
+
 /** The token of the personal link with which this tab buys. */
 export const MEMBER = "boxoffice.member";
 
 /** The place in a store of an event's hold, as `{hold, intent, name, answers}`. */
 export const holdPlace = (/** @type {string} */ event) => `boxoffice.hold.${event}`;
+
+/**
+ * The holds that the checkout has stored.
+ * @param {Store} store
+ * @returns {{event: string, hold: import("../types.js").Schema<"Hold">, name: string}[]}
+ */
+export function storedHolds(store) {
+  const start = holdPlace("");
+  const keys = store.keys().filter((key) => key.startsWith(start));
+  return keys
+    .map((key) => ({ name: "", ...stored(store, key), event: key.slice(start.length) }))
+    .filter(({ hold }) => hold);
+}
 
 /** The place in `tabStore` of the link of a reservation. */
 export const reservationPlace = (/** @type {string} */ event) =>
@@ -124,3 +139,16 @@ export const tabStore = new Store(() => sessionStorage);
  */
 export const stored = (store, key, otherwise = {}) =>
   attempt(() => JSON.parse(store.getItem(key) ?? "null")) ?? otherwise;
+
+/**
+ * Forgets parts of what the waiting page has stored for an event, if it has the first of them.
+ * @param {Store} store
+ * @param {string} event
+ * @param {string[]} parts
+ */
+export function forgetInQueue(store, event, parts) {
+  const own = stored(store, queuePlace(event));
+  if (!own[parts[0]]) return;
+  for (const part of parts) delete own[part];
+  store.setItem(queuePlace(event), JSON.stringify(own));
+}

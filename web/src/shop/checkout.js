@@ -22,6 +22,7 @@ import {
 import { decodeStates, FREE } from "../shared/map/state.js";
 import { colorsOf, Poster } from "../shared/poster.js";
 import { loginUrl, navigate, reservationLink } from "../shared/router.js";
+import { EndingHolds, heldText, runningHolds } from "../shared/shell.js";
 import {
   api,
   sellerText,
@@ -34,7 +35,7 @@ import {
   useTitle,
   useUser,
 } from "../shared/shop.js";
-import { deviceStore, selectionPlace, tabStore } from "../shared/storage.js";
+import { deviceStore, selectionPlace, stored, tabStore, ticketsPlace } from "../shared/storage.js";
 import { t } from "../shared/texts.js";
 import {
   DOUBLE_TAP_MS,
@@ -391,6 +392,7 @@ function Payment({ event, hold, checkout, provider }) {
         ${name === "none" && html`<${Failure} error=${t("pay-impossible")} />`}
         ${!name && html`<${Failure} error=${provider.error} retry=${provider.reload} />`}
       </div>
+      <${OtherHolds} event=${event.id} />
       <${Terms} event=${event} hold=${hold} />
       ${(checkout.mayAct() || checkout.isQueued()) && html`
         <button type="button" class="link release" onClick=${() => run(release)}>
@@ -471,7 +473,8 @@ function Exchange({ hold }) {
  * @param {{checkout: Checkout, close: () => void}} props
  */
 function OtherAddress({ checkout, close }) {
-  const [{ email = "", name = "" } = {}] = useState(session.user ?? undefined);
+  const [{ id = "", email = "", name = "" } = {}] = useState(session.user ?? undefined);
+  const hasEarlier = stored(deviceStore, ticketsPlace(id)).tickets?.length > 0;
   const dialog = (/** @type {unknown} */ content) => html`
     <${Dialog} title=${t("other-address")} close=${close}>${content}<//>
   `;
@@ -483,7 +486,10 @@ function OtherAddress({ checkout, close }) {
     `);
   const send = async (/** @type {Record<string, string>} */ typed) => {
     if (typed.email.toLowerCase() !== email.toLowerCase())
-      await checkout.holdAs(() => session.asGuest(typed.email, typed.name.trim()));
+      await checkout.holdAs(async () => {
+        await session.asGuest(typed.email, typed.name.trim());
+        if (typed.earlier === "remove") deviceStore.removeItem(ticketsPlace(id));
+      });
     close();
   };
   return dialog(html`
@@ -504,9 +510,32 @@ function OtherAddress({ checkout, close }) {
         autocomplete="name"
         defaultValue=${name}
       />
-      <p class="hint">${t("other-address-text", { email })}</p>
+      ${hasEarlier && html`
+        <fieldset>
+          <legend>${t("earlier-tickets", { email })}</legend>
+          ${["keep", "remove"].map((value) => html`
+            <label class="choice">
+              <input type="radio" name="earlier" value=${value} required />
+              <span>${t(`earlier-${value}`)} <small>${t(`earlier-${value}-text`)}</small></span>
+            </label>
+          `)}
+        </fieldset>
+      `}
+      <${EndingHolds} except=${checkout.event.id} />
+      <p class="hint">${t("other-address-text")}</p>
     <//>
   `);
+}
+
+/** @param {{event: string}} props */
+function OtherHolds({ event }) {
+  const now = useNow();
+  const line = (/** @type {{hold: Hold, name: string}} */ { hold, name }) => html`
+    <p class="notice" key=${hold.id}>
+      ${t("other-hold", { held: heldText(hold, name), time: holdCountdown(hold, now).text })}
+    </p>
+  `;
+  return runningHolds(now, event).map(line);
 }
 
 /** @param {{event: FullEvent, hold: Hold}} props */

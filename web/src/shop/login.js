@@ -2,6 +2,7 @@
 
 import { ApiError } from "../shared/api.js";
 import { navigate, ownPage } from "../shared/router.js";
+import { EndingHolds } from "../shared/shell.js";
 import { session, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { announce, Field, Form } from "../shared/ui.js";
@@ -37,6 +38,7 @@ export default function Login({ query, fragment }) {
   return html`
     <${FormPage} title=${title} lead=${t("why-log-in")}>
       <${Form} submit=${title} send=${send}>
+        <${EndingHolds} />
         ${isNew && html`<${NameField} />`}
         <${EmailField} isLogin=${!isNew} onInput=${() => setNeedsCode(false)} />
         ${isNew

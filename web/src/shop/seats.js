@@ -8,6 +8,7 @@ import { useEvent, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
+import { useHasOffer } from "./buy/offer.js";
 import { Bar, loadExchange, useSale } from "./buy/bar.js";
 import { CodeEntry, useCode } from "../shared/sale/code-entry.js";
 import { MapCanvas, MapFoot } from "../shared/sale/map.js";
@@ -134,6 +135,9 @@ function Picker({ sale, isList }) {
     setIsOpen(false);
     if (!isList) control.current?.showSeats([...selection.chosen]);
   };
+  const hasOffer = useHasOffer(event) && !sale.checkout.hold;
+  // A phone shows the offer only in the open panel.
+  useLayoutEffect(() => void (hasOffer && setIsOpen(true)), [hasOffer]);
   const advice = adviceOf(sale, take);
   const isSoldOut = sale.isSoldOut() && !wish.accessible && !sale.checkout.hold && !sale.allocated;
   const { quantity, accessible, maxPrice } = wish;
@@ -179,7 +183,7 @@ function Picker({ sale, isList }) {
           </button>
         </div>
         ${isSoldOut && isKept && html`<${Kept} event=${event} />`}
-        ${isSoldOut && html`
+        ${(isSoldOut || hasOffer) && html`
           <${Lazy} load=${() => import("./buy/waitlist.js")} name="Waitlist" event=${event} />
         `}
         <${Filters} sale=${sale} wish=${wish} setWish=${setWish} isSoldOut=${isSoldOut} />

@@ -4,12 +4,12 @@
 import { areaText, longDate, money, movedText, startText, venueText } from "../shared/format.js";
 import { Poster } from "../shared/poster.js";
 import { Announcement } from "../shared/prose.js";
-import { loginUrl, mailedToken } from "../shared/router.js";
+import { loginUrl, mailedToken, navigate } from "../shared/router.js";
 import { Unavailable } from "../shared/shell.js";
 import { api, session, useGet, useTitle, useUser } from "../shared/shop.js";
 import { deviceStore } from "../shared/storage.js";
 import { t } from "../shared/texts.js";
-import { Failure, Lazy, useAction } from "../shared/ui.js";
+import { announce, Dialog, Failure, Form, Lazy } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { useTickets } from "./tickets/load.js";
 import { byEvent, isOwned, keptTickets } from "./tickets/stored.js";
@@ -179,6 +179,9 @@ function Own({ user, offer, params, query }) {
         ${(hasKept || isEmpty || !user) && others}
         ${isEmpty && !isUnproved && html`<${GuestHint} />`}
         ${!isAccount && html`<${LogOut} />`}
+        ${isAccount && !user.name && html`
+          <${Lazy} load=${() => import("./tickets/guest.js")} name="AskForName" />
+        `}
       </div>
       ${!isAccount && offer && !order && html`<${OfferedEvent} query=${query} />`}
       ${(isAccount || offer) && html`
@@ -203,15 +206,25 @@ function Own({ user, offer, params, query }) {
 }
 
 function LogOut() {
-  const { isBusy, error, run } = useAction();
-  const logOut = () => run(() => session.logOut());
+  const [isAsking, setAsking] = useState(false);
+  const send = async () => {
+    await session.logOut();
+    // The address and the last announcement may name an order.
+    navigate("/tickets", { replace: true });
+    announce("");
+  };
   return html`
     <p>
-      <button type="button" class="link" aria-disabled=${isBusy} onClick=${logOut}>
+      <button type="button" class="link" onClick=${() => setAsking(true)}>
         ${t("remove-from-device")}
       </button>
     </p>
-    <${Failure} error=${error} />
+    ${isAsking && html`
+      <${Dialog} title=${t("remove-question")} close=${() => setAsking(false)}>
+        <p>${t("remove-text")}</p>
+        <${Form} submit=${t("remove-submit")} send=${send} />
+      <//>
+    `}
   `;
 }
 
@@ -264,7 +277,8 @@ export const placeOf = ({ seat, area }) =>
     : areaText(area?.area) || t("general-admission");
 
 /** @param {Ticket} ticket */
-export function stateOf({ pending, state, offer, code, isKept }) {
+export function stateOf({ pending, state, offer, code, isKept, isOutdated }) {
+  if (isOutdated) return t("ticket-outdated");
   if (isKept && state === "issued") return t("ticket-kept");
   if (pending || (state === "issued" && !code)) return t("ticket-pending");
   return t(`ticket-${state}`, { to: offer?.to ?? "" });
@@ -295,7 +309,9 @@ export const priceOf = ({ price, bundle }) =>
  * @param {{tickets: Ticket[], isPast?: boolean, isNext?: boolean, hasPrices?: boolean}} props
  */
 export function TicketLines({ tickets, isPast, isNext, hasPrices = true }) {
-  const owned = tickets.filter(isOwned);
+  const owned = tickets.filter((ticket) => isOwned(ticket) && !ticket.isOutdated);
+  const admits = (/** @type {Ticket} */ { state, pending, isOutdated }) =>
+    state === "issued" && !pending && !isOutdated && !isPast;
   const line = (/** @type {Ticket} */ ticket) => html`
     <li key=${ticket.id}>
       <a href="/tickets/${ticket.id}">
@@ -303,7 +319,7 @@ export function TicketLines({ tickets, isPast, isNext, hasPrices = true }) {
         ${ticket.name && html`<span>${ticket.name}</span>`}
         ${ticket.ticket_type && html`<span>${ticket.ticket_type}</span>`}
         ${hasPrices && html`<span class="soft figures">${priceOf(ticket)}</span>`}
-        <span class=${ticket.state === "issued" && !ticket.pending && !isPast ? "good" : "soft"}>
+        <span class=${admits(ticket) ? "good" : "soft"}>
           ${stateOf(ticket)}
         </span>
       </a>

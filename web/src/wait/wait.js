@@ -5,7 +5,14 @@ import "../shared/polyfills.js";
 import { backoff } from "../shared/backoff.js";
 import { exchangedTickets, withExchange } from "../shared/exchange.js";
 import { isSolved } from "../shared/sha256.js";
-import { deviceStore, hasLoginCookie, queuePlace, stored, USER } from "../shared/storage.js";
+import {
+  deviceStore,
+  hasLoginCookie,
+  queuePlace,
+  stored,
+  ticketsPlace,
+  USER,
+} from "../shared/storage.js";
 import { DATE_LOCALE, hasText, language, loadTexts, t } from "../shared/texts.js";
 import { fault } from "./draw.js";
 import { count, duration, pause, priceNote, prices, tell, time } from "./status.js";
@@ -105,6 +112,7 @@ async function start() {
   let isBusy = false;
   let isMailed = false;
   let asksEmail = false;
+  let replacesAccount = false;
   const { role } = stored(deviceStore, USER);
   let hasAccount = role && role !== "guest";
   let way = 0;
@@ -290,11 +298,19 @@ async function start() {
     }
   }
 
+  /** A guest replaces the account of this browser, so that takes a second tap. */
   async function enterAsGuest() {
+    const account = stored(deviceStore, USER);
+    if (hasAccount && !replacesAccount) {
+      replacesAccount = true;
+      throw new Error(t("wait-replaces-account", { email: account.email }));
+    }
     const email = own.email ?? typed("email");
     asksEmail = !email;
     if (asksEmail) throw new Error(t("wait-needs-email"));
     await logIn("/user/guest", { email });
+    if (hasAccount) deviceStore.removeItem(ticketsPlace(account.id));
+    hasAccount = replacesAccount = false;
   }
 
   const complain = (/** @type {Error} */ error) => ($("error").textContent = error.message);
@@ -369,7 +385,8 @@ async function start() {
     $("share").value = share ?? 0;
     $("form").hidden = !can || !all.length;
     $("go").disabled = isBusy;
-    const usual = { join: "wait-join", enter: "wait-enter", choose: "wait-choose" }[can ?? "join"];
+    const enter = replacesAccount ? "wait-log-out-and-enter" : "wait-enter";
+    const usual = { join: "wait-join", enter, choose: "wait-choose" }[can ?? "join"];
     $("go").textContent = isBusy
       ? t("wait-busy")
       : (label ?? t(isProving() ? "wait-choose" : usual));

@@ -1,16 +1,17 @@
 // The organiser's published events, from which a new one takes its defaults.
 
-import { useList } from "../data.js";
+import { useList, useRead } from "../data.js";
 
 /** @import { FullEvent } from "../../types.js" */
 
-/** The last start comes first. Bundles are left out. */
+/** The coming events and the last 100. The last start comes first. Bundles are left out. */
 export function useEarlierEvents() {
-  /** @type {ReturnType<typeof useList<FullEvent>>[]} */
-  const lists = [useList("/user/event?when=upcoming"), useList("/user/event?when=past")];
-  const events = lists
-    .flatMap((list) => list.data?.data ?? [])
+  /** @type {FullEvent[] | undefined} */
+  const upcoming = useList("/user/event?when=upcoming").data;
+  /** @type {FullEvent[] | undefined} */
+  const past = useRead("/user/event?when=past&limit=100").data?.data;
+  const events = [...(upcoming ?? []), ...(past ?? [])]
     .filter(({ state, bundle }) => state !== "draft" && !bundle)
     .toSorted((a, b) => Date.parse(b.starts_at) - Date.parse(a.starts_at));
-  return { events, isLoaded: lists.every((list) => list.data) };
+  return { events, isLoaded: Boolean(upcoming && past) };
 }

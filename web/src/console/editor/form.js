@@ -38,6 +38,7 @@ import { blankLine, layoutOf } from "./rows.js";
  *   most: string,
  *   note: string,
  *   accompanied: boolean,
+ *   isTied: boolean,
  *   active: boolean,
  * }} TypeForm
  */
@@ -382,6 +383,7 @@ function termsBody({ sale, refunds, exchange, entry, types }, parse, start, end)
       per_order_max: parse.whole(`types/${at}/most`, type.most) ?? undefined,
       gate_note: type.note,
       accompanied: type.accompanied,
+      companion_seats_only: type.isTied || undefined,
       active: type.active,
     })),
   };
@@ -536,6 +538,7 @@ export function formOf(event, layout) {
       most: unscaled(type.per_order_max),
       note: type.gate_note,
       accompanied: type.accompanied,
+      isTied: type.companion_seats_only ?? false,
       active: type.active,
     })),
     questions: (event.questions ?? []).map(questionForm),

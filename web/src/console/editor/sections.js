@@ -152,6 +152,7 @@ function typeSplits(form, { prices, booking_fee: fee }, type) {
  */
 function Types({ binding: { form, field, set }, body, fixed }) {
   const { types } = form;
+  const hasSeats = form.plan.kind !== "standing";
   const blank = {
     name: "",
     unit: "percent",
@@ -159,6 +160,7 @@ function Types({ binding: { form, field, set }, body, fixed }) {
     most: "",
     note: "",
     accompanied: false,
+    isTied: false,
     active: true,
   };
   /** @type {Record<string, TypeForm>} */
@@ -171,6 +173,7 @@ function Types({ binding: { form, field, set }, body, fixed }) {
       most: "1",
       note: t("c-companion-note"),
       accompanied: true,
+      isTied: hasSeats,
     },
     other: blank,
   };
@@ -199,6 +202,8 @@ function Types({ binding: { form, field, set }, body, fixed }) {
         type: "checkbox",
         hint: t("c-type-accompanied-text"),
       })}
+      ${(hasSeats || type.isTied) &&
+      field(`types/${at}/isTied`, "c-type-tied", { type: "checkbox", hint: t("c-type-tied-text") })}
       ${at < fixed
         ? field(`types/${at}/active`, "c-type-active", { type: "checkbox" })
         : html`

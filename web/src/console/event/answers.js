@@ -22,7 +22,7 @@ export function Answers({ event: { id }, order, isBrief }) {
   const list = useList(`/event/${id}/ticket?q=${order.id}`);
   if (!data) return html`<${Failure} error=${error} retry=${reload} />`;
 
-  const tickets = list.data?.data ?? [];
+  const tickets = list.data ?? [];
   const place = (/** @type {string} */ ticket) =>
     placeOf(tickets.find((one) => one.id === ticket) ?? {});
   const button = html`

@@ -420,9 +420,11 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
         options=${["cash", "terminal", "free"].map((name) => [name, t(`c-payment-${name}`)])}
       />
     <//>
-    ${!caller && !exchange.begun && html`
-      <${Reserve} path=${path} zone=${event.time_zone} done=${reserved} />
-    `}
+    ${!caller &&
+    !exchange.begun &&
+    (hold.promo
+      ? html`<p class="hint">${t("c-reserve-no-code")}</p>`
+      : html`<${Reserve} path=${path} zone=${event.time_zone} done=${reserved} />`)}
     <p>
       <${Action} look="link" run=${cancel}>${t(caller ? "c-keep-reserved" : "c-release-hold")}<//>
     </p>

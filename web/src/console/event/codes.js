@@ -118,11 +118,11 @@ export function Codes({ event, status: { currency } }) {
     { name: "personal", type: "checkbox", label: t("c-personal"), hint: t("c-personal-text") },
     ...limitFields({}, currency),
   ];
-  const rows = (codes.data?.data ?? []).map((promo) => cellsOf(promo, event, currency));
+  const rows = (codes.data ?? []).map((promo) => cellsOf(promo, event, currency));
   const isExposed =
     event.sale?.queue &&
     isScheduled &&
-    codes.data?.data.some(({ active, presale, personal }) => active && presale && !personal);
+    codes.data?.some(({ active, presale, personal }) => active && presale && !personal);
   const head = [t("c-code"), t("c-gives"), t("c-state"), t("c-tab-orders"), t("nav-tickets"), ""];
   return html`
     <${Section} title=${t("c-tab-codes")} text=${t("c-codes-text")}>

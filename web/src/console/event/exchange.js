@@ -45,10 +45,8 @@ export function BeginExchange({ event, order, tickets, options }) {
   const isMovable = options.seats_changeable;
   const refund = mayOnlyMove(order) ? undefined : options.refund;
   /** @type {ReturnType<typeof useList<FullEvent>>} */
-  const list = useList(event.series && refund ? `/event?series=${event.series}&sort=start` : null, {
-    pages: 5,
-  });
-  const others = (list.data?.data ?? []).filter(
+  const list = useList(event.series && refund ? `/event?series=${event.series}&sort=start` : null);
+  const others = (list.data ?? []).filter(
     ({ id, state, prices }) =>
       id !== event.id && state !== "cancelled" && prices[0].currency === order.total.currency,
   );

@@ -44,6 +44,12 @@ const isPaidToStaff = (order) => order.in_person === "cash" || order.in_person =
 /** @param {Schema<"Order">} order */
 const isImported = (order) => order.in_person === "imported";
 /**
+ * Sellers give money back only for sales of the counter.
+ * @param {Schema<"Order">} order
+ */
+const mayPayBack = (order) =>
+  session.hasRole("coordinator") || Boolean(order.in_person && !isImported(order));
+/**
  * What the buyer got back from the house, in any way.
  * @param {Schema<"Order">} order
  */
@@ -66,14 +72,14 @@ export function Order({ event, id }) {
   /** @type {import("../data.js").Read<Schema<"Order">>} */
   const { data: order, error, reload } = useRead(`/order/${id}`, REFRESH_MS);
   /** @type {ReturnType<typeof useList<Ticket>>} */
-  const tickets = useList(`/event/${event.id}/ticket?q=${id}`, { everyMs: REFRESH_MS });
+  const tickets = useList(`/event/${event.id}/ticket?q=${id}`, REFRESH_MS);
   const [said, setSaid] = useState("");
   const failure = html`
     <${Failure} error=${error ?? tickets.error} retry=${() => (reload(), tickets.reload())} />
   `;
   if (!order || !tickets.data) return failure;
   const { buyer, confirmed_at: at } = order;
-  const isValid = tickets.data.data.some(({ state }) => state !== "void");
+  const isValid = tickets.data.some(({ state }) => state !== "void");
   const resend = async () => {
     await write("POST", `/order/${id}/resend`, undefined, { isQuiet: true });
     setSaid(t("c-mailed-to", { email: buyer.email ?? "" }));
@@ -112,8 +118,11 @@ export function Order({ event, id }) {
         </div>
       </div>
       ${said && html`<p class="notice good">${said}</p>`} ${failure}
-      ${order.owed && (order.in_person || session.hasRole("coordinator")) && html`
+      ${order.owed && mayPayBack(order) && html`
         <${Owed} order=${order} owed=${order.owed} />
+      `}
+      ${order.owed && !mayPayBack(order) && html`
+        <p class="hint">${t(isImported(order) ? "c-refund-imported-role" : "c-refund-online")}</p>
       `}
       ${order.withheld && html`
         <p class="notice">${t("c-withheld", { amount: exact(order.withheld) })}</p>
@@ -123,11 +132,11 @@ export function Order({ event, id }) {
       `}
       ${order.replaces && html`<${Replaced} ...${order.replaces} />`}
       ${order.bundle
-        ? html`<${FromBundle} ...${tickets.data.data[0]?.bundle} ...${order.bundle} />`
+        ? html`<${FromBundle} ...${tickets.data[0]?.bundle} ...${order.bundle} />`
         : html`<${Figures} items=${figures} />`}
-      <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
-      ${(order.in_person || session.hasRole("coordinator")) && html`<${RefundAmount} order=${order} />`}
-      ${(order.bundle ? tickets.data.data[0]?.bundle?.has_questions : event.questions) && html`
+      <${Tickets} event=${event} order=${order} tickets=${tickets.data} />
+      ${mayPayBack(order) && html`<${RefundAmount} order=${order} />`}
+      ${(order.bundle ? tickets.data[0]?.bundle?.has_questions : event.questions) && html`
         <${Answers} event=${event} order=${order} />
       `}
       ${event.bundle && at && html`<${Dates} order=${order} dates=${event.bundle.dates} />`}
@@ -238,7 +247,7 @@ function Tickets({ event, order, tickets }) {
   const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
   const mayManage = session.hasRole("coordinator");
   // For a date's order, the API asks how the bundle was paid.
-  const mayRefund = mayManage || Boolean(order.in_person || order.bundle);
+  const mayRefund = mayPayBack(order) || Boolean(order.bundle);
   const valid = tickets.filter(({ state }) => state !== "void");
   // A ticked ticket stays chosen when it turns out to be refunded. Otherwise, a retry would
   // refund all the others.
@@ -322,7 +331,7 @@ function Tickets({ event, order, tickets }) {
       `}
       <${Failure} error=${options.error} retry=${options.reload} />
       ${valid.length > 0 && !mayManage && options.data && !isRefundable && !reason && html`
-        <p class="hint">${t("c-refund-online")}</p>
+        <p class="hint">${t(isImported(order) ? "c-refund-imported-role" : "c-refund-online")}</p>
       `}
       ${(immovable === "used" || immovable === "offered") && html`
         <p class="hint">${t(`c-move-${immovable}`)}</p>

@@ -5,7 +5,7 @@ import { session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
-import { read, useList, useLoad } from "../data.js";
+import { read, useLoad, usePages } from "../data.js";
 import { fileName, saveWorkbook } from "../export.js";
 import { ImportOrders } from "../import/orders.js";
 import { Action, Input, ListEnd, Table } from "../parts.js";
@@ -65,8 +65,8 @@ function Search({ event }) {
   const query = String(
     new URLSearchParams(Object.entries(asked).filter(([, value]) => value.trim())),
   );
-  /** @type {ReturnType<typeof useList<Schema<"Order">>>} */
-  const list = useList(`/event/${event.id}/order${query && `?${query}`}`);
+  /** @type {ReturnType<typeof usePages<Schema<"Order">>>} */
+  const list = usePages(`/event/${event.id}/order${query && `?${query}`}`);
   const last = useRef(/** @type {Schema<"Order">[]} */ ([]));
   last.current = list.data?.data ?? last.current;
   const rows = last.current.map((order) => cellsOf(event, order));
@@ -107,7 +107,8 @@ function Search({ event }) {
         `}
       </div>
       <p class="hidden" role="status">
-        ${list.data && t("c-orders-found", { count: rows.length })}
+        ${list.data &&
+        t(list.data.has_more ? "c-newest-orders" : "c-orders-found", { count: rows.length })}
       </p>
       ${rows.length > 0 && html`
         <${Table} label=${t("c-tab-orders")} main=${1} head=${head} right=${[6, 7]} rows=${rows} />

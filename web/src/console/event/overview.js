@@ -29,8 +29,8 @@ export function Overview({ event, status }) {
   const { data: report, error, reload } = useRead(`/event/${event.id}/report`, 30_000);
   const { currency, takings, refunds } = status;
   const { gross, refunded, charged_back: lost, disputed, discounts, net, tax } = takings;
-  // A cancellation adds the debts of imported orders one by one.
-  useEffect(() => void (report?.imported && reload()), [refunds?.failed]);
+  // A cancellation adds its debts one by one, and the settlement must agree with the figures.
+  useEffect(() => void (report && reload()), [refunds?.failed, refunded]);
   const back = [
     lost > 0 && t("c-charged-back", { amount: sum(lost, currency) }),
     disputed > 0 && t("c-disputed", { amount: sum(disputed, currency) }),
@@ -64,7 +64,7 @@ export function Overview({ event, status }) {
       <${Differences} event=${event} />
       <${Figures} items=${figures} />
       ${report && report.orders > 0 && html`
-        <${Settlement} event=${event} takings=${takings} report=${report} />
+        <${Settlement} event=${event} report=${report} />
       `}
       ${report?.imported && html`<${Imported} ...${report.imported} />`}
       <${Loans} event=${event} />

@@ -8,12 +8,15 @@ import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { MapCanvas, MapFoot } from "../../shared/sale/map.js";
-import { rowsOf, useRedraw } from "../../shared/sale/parts.js";
+import { numbersText, placesText, rowsOf, useRedraw } from "../../shared/sale/parts.js";
 import { useLent } from "../bundles/lent.js";
 import { Choices, Fields, Input } from "../parts.js";
 import { Invalid, numbersIn } from "../values.js";
 
 /** @import { MapInput } from "../../shared/map/input.js" */
+
+/** The most seats that a message lists. */
+const NAMED_SEATS_MAX = 60;
 
 /** Stands in for a buyer's selection, without its limits and rules. */
 class StaffSelection {
@@ -226,9 +229,20 @@ function ByNumber({ sale: { model, selection }, control }) {
       (seat) => !values.seats || names.includes(model.names[seat]),
     );
     selection.add(seats);
-    if (!seats.some((seat) => selection.chosen.has(seat)))
-      throw new Invalid("seats", t("c-no-such-seats"));
-    control.current?.showSeats(seats);
+    const taken = seats.filter((seat) => !selection.chosen.has(seat));
+    const found = new Set(seats.map((seat) => model.names[seat]));
+    const unknown = values.seats ? names.filter((name) => name && !found.has(name)) : [];
+    if (taken.length < seats.length) control.current?.showSeats(seats);
+    const places = taken.map((seat) => model.place(seat));
+    const left = [
+      unknown.length > 0 && t("c-seats-unknown", { seats: numbersText(unknown) }),
+      taken.length > NAMED_SEATS_MAX && t("c-seats-taken-many", { count: taken.length }),
+      taken.length > 0 &&
+        taken.length <= NAMED_SEATS_MAX &&
+        t("c-seats-taken", { seats: placesText(places) }),
+    ].filter(Boolean);
+    const rest = taken.length < seats.length ? [t("c-seats-rest-selected")] : [];
+    if (left.length > 0) throw new Invalid("seats", [...left, ...rest].join(" "));
   };
   const fields = [
     { name: "row", label: t("c-column-row"), options: [...rows, ["", t("c-all-rows")]] },

@@ -34,9 +34,12 @@ export const placesOf = ({ seats, areas = [] }) => [
  */
 export const receiptOf = (order) => order.receipt ?? order.bundle?.receipt ?? "";
 
-/** @param {{event: FullEvent, order: Schema<"Order">, look?: string}} props */
-export const PrintTickets = ({ event, order, look }) => html`
-  <${Action} look=${look} run=${() => printTickets(order)}>
+/**
+ * @param {{event: FullEvent, order: Schema<"Order">, positions?: number[], look?: string}} props
+ *   `positions` are those of some of its tickets, from 1
+ */
+export const PrintTickets = ({ event, order, positions, look }) => html`
+  <${Action} look=${look} run=${() => printTickets(order, positions)}>
     ${t(event.bundle ? "c-print-dates" : "c-print")}
   <//>
 `;
@@ -44,10 +47,12 @@ export const PrintTickets = ({ event, order, look }) => html`
 /**
  * Prints the valid tickets of an order, or else downloads them.
  * @param {Schema<"Order">} order
+ * @param {number[]} [positions]
  */
-async function printTickets(order) {
+async function printTickets(order, positions) {
+  const query = positions ? `?positions=${positions}` : "";
   const pdf = await api
-    .post(`/order/${order.id}/print`, undefined, { accept: "application/pdf" })
+    .post(`/order/${order.id}/print${query}`, undefined, { accept: "application/pdf" })
     .catch((error) => {
       throw error.status === 404 ? new Error(t("c-nothing-to-print")) : error;
     });

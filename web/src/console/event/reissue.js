@@ -1,6 +1,6 @@
 // Replaces the codes of tickets that are lost or copied.
 
-import { ApiError, newKey } from "../../shared/api.js";
+import { newKey } from "../../shared/api.js";
 import { dateLabel } from "../../shared/format.js";
 import { hasText, t } from "../../shared/texts.js";
 import { html, useMemo, useState } from "../../vendor/preact.js";
@@ -11,12 +11,16 @@ import { placeOf, PrintTickets } from "./print.js";
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {{event: FullEvent, order: Schema<"Order">, tickets: Schema<"Ticket">[]}} Props */
 /**
- * A date, or a ticket of the order, that keeps its code.
- * @typedef {{reason: string} & ({event: string} | {event?: undefined, ticket: Schema<"Ticket">})}
- *   Skipped
+ * @typedef {object} Done
+ * @property {boolean} hasAllDates
+ * @property {(Schema<"DateTicket"> & {place: string})[]} skipped
+ * @property {number[]} positions those of the tickets that have a new code on any date
  */
 
 const isUsed = (/** @type {Schema<"Ticket">} */ { state }) => state.startsWith("checked");
+
+const whyText = (reason = "") =>
+  t(hasText(`c-reissue-${reason}`) ? `c-reissue-${reason}` : "c-reissue-refused");
 
 /** @param {Props} props */
 export function ReplaceCodes(props) {
@@ -29,41 +33,30 @@ export function ReplaceCodes(props) {
 
 /** @param {Props} props */
 function Form({ event, order, tickets }) {
-  const [done, setDone] = useState(
-    /** @type {{hasAllDates: boolean, skipped: Skipped[]} | null} */ (null),
-  );
+  const [done, setDone] = useState(/** @type {Done | null} */ (null));
   // A retry in this dialog gets the first replies, so that no code is replaced twice.
   const key = useMemo(newKey, []);
   const send = async (/** @type {Record<string, string>} */ values) => {
     const hasAllDates = Boolean(event.bundle || values.all_dates);
-    const wanted = hasAllDates ? tickets : tickets.filter((ticket) => !isUsed(ticket));
-    if (wanted.length === 0) throw new Error(t("c-reissue-used"));
-    const skipped = /** @type {Skipped[]} */ ([]);
-    const refusals = [];
-    for (const ticket of wanted) {
-      const path = `/ticket/${ticket.id}/reissue${hasAllDates ? "?all_dates=true" : ""}`;
-      try {
-        const options = { key: `${key}-${ticket.id}-${hasAllDates}` };
-        skipped.push(
-          ...((await write("POST", path, undefined, options))?.all_dates?.skipped ?? []),
-        );
-      } catch (error) {
-        if (!(error instanceof ApiError) || ![404, 409].includes(error.status)) throw error;
-        refusals.push(error);
-        // A seat without a valid ticket has no code to keep.
-        if (error.status === 409) skipped.push({ ticket, reason: error.problem.reason });
-      }
-    }
-    if (refusals.length === wanted.length) throw refusals[0];
-    setDone({ hasAllDates, skipped });
+    const body = { tickets: tickets.map(({ id }) => id), all_dates: hasAllDates };
+    const options = { key: `${key}-${hasAllDates}` };
+    /** @type {Schema<"AllDates">} */
+    const { changed, skipped } = await write("POST", `/order/${order.id}/reissue`, body, options);
+    if (changed.length === 0) throw new Error(whyText(skipped[0]?.reason));
+    const positions = [...new Set(changed.map(({ position }) => position))];
+    const withPlace = (/** @type {Schema<"DateTicket">} */ one) => ({
+      ...one,
+      place: placeOf(tickets.find(({ id }) => id === order.tickets[one.position - 1]) ?? {}),
+    });
+    setDone({ hasAllDates, skipped: skipped.map(withPlace), positions });
   };
   if (done?.hasAllDates) {
     const sold = order.bundle
       ? { bundle: order.bundle.event, order: { ...order.bundle, id: order.bundle.order } }
       : { bundle: event.id, order };
-    return html`<${AllReplaced} ...${sold} skipped=${done.skipped} />`;
+    return html`<${AllReplaced} ...${sold} ...${done} />`;
   }
-  if (done) return html`<${Replaced} event=${event} order=${order} skipped=${done.skipped} />`;
+  if (done) return html`<${Replaced} event=${event} order=${order} ...${done} />`;
 
   const allDates = { name: "all_dates", type: "checkbox", label: t("c-reissue-all-dates") };
   return html`
@@ -79,14 +72,14 @@ function Form({ event, order, tickets }) {
   `;
 }
 
-/** @param {{event: FullEvent, order: {id: string}, skipped: Skipped[]}} props */
-function Replaced({ event, order, skipped }) {
+/** @param {{event: FullEvent, order: {id: string}} & Done} props */
+function Replaced({ event, order, skipped, positions }) {
   const dates = event.bundle?.dates ?? [];
   const lines = skipped.map((one) => {
     const date = dates.find(({ id }) => id === one.event);
-    const name = one.event === undefined ? placeOf(one.ticket) : date && dateLabel(date, dates);
-    const why = `c-reissue-${one.reason}`;
-    return [name, t(hasText(why) ? why : "c-reissue-refused")].filter(Boolean).join(": ");
+    const isPartly = date && positions.includes(one.position);
+    const name = [one.place, isPartly && dateLabel(date, dates)].filter(Boolean).join(", ");
+    return [name, whyText(one.reason)].filter(Boolean).join(": ");
   });
   return html`
     <p class="good" role="status">${t("c-moved-text")}</p>
@@ -96,13 +89,15 @@ function Replaced({ event, order, skipped }) {
         <ul>${[...new Set(lines)].map((line) => html`<li>${line}</li>`)}</ul>
       </div>
     `}
-    <div class="actions"><${PrintTickets} look="button" event=${event} order=${order} /></div>
+    <div class="actions">
+      <${PrintTickets} look="button" event=${event} order=${order} positions=${positions} />
+    </div>
   `;
 }
 
-/** @param {{bundle: string, order: {id: string}, skipped: Skipped[]}} props */
-function AllReplaced({ bundle, order, skipped }) {
+/** @param {{bundle: string, order: {id: string}} & Done} props */
+function AllReplaced({ bundle, ...others }) {
   /** @type {import("../data.js").Read<FullEvent>} */
   const { data: event } = useRead(`/event/${bundle}?expand=venue,performers`);
-  return html`<${Replaced} event=${event ?? { bundle: true }} order=${order} skipped=${skipped} />`;
+  return html`<${Replaced} event=${event ?? { bundle: true }} ...${others} />`;
 }

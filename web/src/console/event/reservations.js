@@ -9,7 +9,7 @@ import { t } from "../../shared/texts.js";
 import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { hasStopped } from "../bundles/loans.js";
-import { read, useList, useLoad, useRead, write } from "../data.js";
+import { read, useLoad, usePages, useRead, write } from "../data.js";
 import { Action, Ask, Copy, Fields, Input, ListEnd, State, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
 import { localOf, Parser } from "../values.js";
@@ -35,8 +35,8 @@ export const nameOf = ({ name, email }) => name || email || t("c-no-name");
  */
 export function useReservations(event, chosen = new Set(), id = "") {
   const path = `/event/${event}/reservation`;
-  /** @type {ReturnType<typeof useList<Reservation>>} */
-  const list = useList(path, { everyMs: REFRESH });
+  /** @type {ReturnType<typeof usePages<Reservation>>} */
+  const list = usePages(path, REFRESH);
   /** @returns {Reservation[]} */
   const useNarrowed = (/** @type {string | false} */ url) => {
     const narrowed = useRead((list.data?.has_more && url) || null, REFRESH);
@@ -141,7 +141,7 @@ function useSearch(event, typed) {
   return useLoad(text ? `reservations ${event.id} ${text}` : null, async (isWanted) => {
     const found = /** @type {{date: FullEvent, one: Reservation}[]} */ ([]);
     const search = async (/** @type {FullEvent} */ date) => {
-      const path = `/event/${date.id}/reservation?limit=100&q=${encodeURIComponent(text)}`;
+      const path = `/event/${date.id}/reservation?q=${encodeURIComponent(text)}`;
       for (const one of (await read(path)).data) found.push({ date, one });
     };
     const others = (await datesOf(event.series)).filter(
@@ -155,7 +155,7 @@ function useSearch(event, typed) {
  * The list and its search.
  * @param {{
  *   event: FullEvent,
- *   list: ReturnType<typeof useList<Reservation>>,
+ *   list: ReturnType<typeof usePages<Reservation>>,
  *   show: (id: string) => void,
  * }} props `list` is of this date
  */

@@ -8,7 +8,7 @@ import { Failure } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 import { lentIn } from "../bundles/lent.js";
 import { Loans } from "../bundles/loans.js";
-import { useList, useRead, write } from "../data.js";
+import { usePages, useRead, write } from "../data.js";
 import { Ask, ListEnd, reasonField, Section, Table } from "../parts.js";
 import { Parser } from "../values.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
@@ -195,8 +195,8 @@ function Areas({ sale: { event, model, lent } }) {
 
 /** @param {{event: import("../../types.js").FullEvent, waiting: number}} props */
 function Waiting({ event, waiting }) {
-  /** @type {ReturnType<typeof useList<Schema<"WaitingBuyer">>>} */
-  const list = useList(`/event/${event.id}/waitlist/entry`, { everyMs: 5000 });
+  /** @type {ReturnType<typeof usePages<Schema<"WaitingBuyer">>>} */
+  const list = usePages(`/event/${event.id}/waitlist/entry`, 5000);
   const rows = (list.data?.data ?? []).map(
     ({ buyer, quantity, position, offered_until: until }) => [
       buyer.name,

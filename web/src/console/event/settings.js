@@ -115,7 +115,7 @@ function Details({ event, layout, hasOpened }) {
   const binding = useBinding(() => unsaved.get(event.id)?.form ?? base);
   const { form, field } = binding;
   /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
-  const venues = useList("/venue", { pages: 10 });
+  const venues = useList("/venue");
   const { isBusy, run } = useAction();
   const [isSaved, setSaved] = useState(false);
   const [isAsking, setAsking] = useState(false);
@@ -187,7 +187,7 @@ function Details({ event, layout, hasOpened }) {
         `}
       </div>
       ${!event.bundle && html`
-        <${VenueFields} binding=${binding} venues=${venues.data?.data ?? []} mustExist />
+        <${VenueFields} binding=${binding} venues=${venues.data ?? []} mustExist />
       `}
       <div>
         <${Fold}

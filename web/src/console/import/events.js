@@ -201,8 +201,8 @@ export function Import() {
  */
 function Defaults({ values, set, errors, asksHours }) {
   /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
-  const list = useList("/venue", { pages: 10 });
-  const venues = (list.data?.data ?? []).toSorted((a, b) => a.name.localeCompare(b.name));
+  const list = useList("/venue");
+  const venues = (list.data ?? []).toSorted((a, b) => a.name.localeCompare(b.name));
   const field = (/** @type {string} */ name, /** @type {string} */ label, more = {}) => html`
     <${Input}
       key=${name}

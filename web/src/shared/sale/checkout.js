@@ -3,7 +3,7 @@
 
 import { ApiError, newKey } from "../api.js";
 import { money } from "../format.js";
-import { holdPlace, queuePlace, stored } from "../storage.js";
+import { forgetInQueue, holdPlace, queuePlace, stored } from "../storage.js";
 import { hasText } from "../texts.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -174,15 +174,9 @@ export class Checkout {
     return stored(this.store, this.queue);
   }
 
-  /**
-   * Forgets parts of what the waiting page stored, if it has the first of them.
-   * @param {...string} parts
-   */
+  /** @param {...string} parts */
   leaveQueue(...parts) {
-    const own = stored(this.store, this.queue);
-    if (!own[parts[0]]) return;
-    for (const part of parts) delete own[part];
-    this.store.setItem(this.queue, JSON.stringify(own));
+    forgetInQueue(this.store, this.event.id, parts);
   }
 
   /**

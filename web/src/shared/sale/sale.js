@@ -8,7 +8,7 @@ import { Code, discounted } from "./code.js";
 import { Exchange } from "./exchange.js";
 import { LiveSeats } from "./live.js";
 import { SeatModel } from "../map/model.js";
-import { BLOCKED, decodeStates, FREE, SeatStates } from "../map/state.js";
+import { BLOCKED, COMPANION, decodeStates, FREE, SeatStates } from "../map/state.js";
 import { Prices } from "./prices.js";
 import { Selection } from "./selection.js";
 import { totalWithTypes } from "./types.js";
@@ -314,7 +314,10 @@ export class Sale {
     if (!exchange) return price;
     const full = prices.ofPlaces(exchange.levelsOf(selection));
     if (price.amount < full.reduce((sum, amount) => sum + amount, 0)) return price;
-    return { ...price, amount: totalWithTypes(full, exchange.types, event.ticket_types ?? []) };
+    const seats = [...selection.chosen].sort((a, b) => a - b);
+    const kinds = seats.map((seat) => this.model.kind[seat] === COMPANION);
+    const amount = totalWithTypes(full, exchange.types, event.ticket_types ?? [], kinds);
+    return { ...price, amount };
   }
 
   /** The same, but nothing for a change of seats, and at least a quote or an exchange's worth. */

@@ -30,14 +30,16 @@ function areAllowed(tickets) {
  * @param {number[]} fullPrices in the order of a hold's tickets
  * @param {(string | undefined)[]} names the types of the old tickets
  * @param {Schema<"TicketType">[]} types those of the new event
+ * @param {boolean[]} [areCompanionSeats] in the same order as the prices
  */
-export function totalWithTypes(fullPrices, names, types) {
+export function totalWithTypes(fullPrices, names, types, areCompanionSeats = []) {
   /** @type {Typed[]} */
   let tickets = fullPrices.map((full) => ({ full }));
   for (const [at, full] of fullPrices.entries()) {
     const type = types.find(({ name, active }) => active && name === names[at]);
     const typed = tickets.with(at, { full, type });
-    if (areAllowed(typed)) tickets = typed;
+    const fits = !type?.companion_seats_only || areCompanionSeats[at];
+    if (fits && areAllowed(typed)) tickets = typed;
   }
   return tickets.reduce((sum, ticket) => sum + priceOf(ticket), 0);
 }

@@ -4,11 +4,12 @@
 import { ApiError } from "../../shared/api.js";
 import { AFTER_CONFIRMING, loginUrl, mailedToken, navigate, ownPage } from "../../shared/router.js";
 import { TRANSFER } from "../../shared/session.js";
+import { EndingHolds } from "../../shared/shell.js";
 import { api, session, useTitle } from "../../shared/shop.js";
 import { deviceStore, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { announce, Form } from "../../shared/ui.js";
-import { html, useState } from "../../vendor/preact.js";
+import { html, useLayoutEffect, useState } from "../../vendor/preact.js";
 import { EmailField, FormPage, NameField, NewPasswordField } from "./fields.js";
 
 /**
@@ -23,6 +24,9 @@ import { EmailField, FormPage, NameField, NewPasswordField } from "./fields.js";
 
 /** The forms that need no token. */
 const ASKING = ["forgot", "lost", "join"];
+
+/** The forms that end with the session of another user. */
+const REPLACING = ["guest", "keep", "create"];
 
 /** @type {Link} */
 const RESET = {
@@ -64,7 +68,7 @@ const LINKS = {
     send: async (_, token) => {
       await session.openGuest(token);
       const begun = stored(deviceStore, TRANSFER, null);
-      navigate(begun ? `/tickets/${begun.ticket}` : "/tickets");
+      navigate(begun && begun.user === session.user?.id ? `/tickets/${begun.ticket}` : "/tickets");
     },
   },
   keep: { fields: [NewPasswordField], token: "guest", next: "/tickets", send: claimGuest },
@@ -97,7 +101,9 @@ const LINKS = {
 async function claimGuest({ password }, token) {
   // This only asks for the address. With `refresh`, the device's own session survives, in case
   // the claim is refused.
-  const { email } = (await api.post("/user/guest/open", { token, refresh: true })).user;
+  const { id, email, name } = (await api.post("/user/guest/open", { token, refresh: true })).user;
+  // Anybody can buy with an address, so only a name that was typed on this device is the owner's.
+  const isOwnName = name && session.user?.id === id;
   await api
     .post("/user/guest/claim", { token, password })
     .catch((error) =>
@@ -106,6 +112,7 @@ async function claimGuest({ password }, token) {
     .finally(() => session.restore());
   // The link is used up. If this fails, the next page offers the login.
   await session.logIn(email, password).catch(() => {});
+  if (isOwnName && session.user?.name === "") await session.rename(name).catch(() => {});
 }
 
 /**
@@ -130,6 +137,24 @@ async function endsSessions(path, body) {
 /** @param {string} kind */
 export const isLink = (kind) => Object.hasOwn(LINKS, kind);
 
+/**
+ * Whose tickets a guest's link opens. Without an answer, the link is treated as another person's.
+ * @param {string} token empty if there is nothing to ask
+ * @param {() => void} expired
+ * @returns {{in_account?: boolean, email?: string} | null} null while the answer is awaited
+ */
+function useGuestLink(token, expired) {
+  const [answer, setAnswer] = useState({ token: "" });
+  useLayoutEffect(() => {
+    if (!token) return;
+    session.ready
+      .then(() => api.post("/user/guest/lookup", { token }))
+      .catch((error) => void (error.code === "link_expired" && expired()))
+      .then((link) => setAnswer({ ...link, token }));
+  }, [token]);
+  return !token ? {} : answer.token === token ? /** @type {object} */ (answer) : null;
+}
+
 /** @param {{kind: string}} props */
 export function LinkPage({ kind }) {
   const { fields, send, needsAccount, next, token: source = kind } = LINKS[kind];
@@ -140,6 +165,13 @@ export function LinkPage({ kind }) {
   const [waitlist] = useState(
     () => kind === "email" && ownPage(deviceStore.getItem(AFTER_CONFIRMING)),
   );
+  const account = session.hasRole("customer") ? session.user : null;
+  const [hadUser] = useState(Boolean(session.user));
+  const link = useGuestLink(hadUser && source === "guest" ? token : "", () => setState("over"));
+  const isInAccount = Boolean(account && kind === "guest" && link?.in_account);
+  useLayoutEffect(() => {
+    if (isInAccount) navigate("/tickets", { replace: true });
+  }, [isInAccount]);
   const title = t(`${kind}-title`);
   useTitle(title);
   const page = (/** @type {string} */ lead, /** @type {unknown} */ content) => html`
@@ -149,6 +181,7 @@ export function LinkPage({ kind }) {
     <a class="button" href=${href}>${label}</a>
   `;
 
+  if (!link || isInAccount) return page("", null);
   if (state === "done" && waitlist)
     return page(t("email-done"), button(waitlist, t("back-to-waitlist")));
   if (state === "done")
@@ -158,7 +191,12 @@ export function LinkPage({ kind }) {
     );
   if (state === "over") {
     const renewal = RENEWALS[kind] ?? "/account#forgot";
-    return page(t("error-link_expired"), renewal && button(renewal, t("ask-new-link")));
+    const inAccount =
+      kind === "guest" &&
+      !account &&
+      html`<p>${t("maybe-in-account")} <a class="link" href=${loginUrl()}>${t("log-in")}</a></p>`;
+    const ask = renewal && button(renewal, t("ask-new-link"));
+    return page(t("error-link_expired"), html`${ask}${inAccount}`);
   }
   // Somebody else may have registered the address.
   const recover =
@@ -179,10 +217,23 @@ export function LinkPage({ kind }) {
     }
     document.getElementById("main")?.focus();
   };
+  const replaced = REPLACING.includes(kind) && account;
+  const label = replaced && kind === "guest" ? "guest-replace" : `${kind}-submit`;
   return page(
     t(`${kind}-text`),
     html`
-      <${Form} submit=${t(`${kind}-submit`)} send=${submit}>
+      <${Form} submit=${t(label)} send=${submit}>
+        ${link.email && html`<p><b>${t("guest-whose", { email: link.email })}</b></p>`}
+        ${link.email && link.email === account?.email && html`
+          <p>${t("guest-confirm")} <a class="link" href="/account#join">${t("join-title")}</a></p>
+        `}
+        ${REPLACING.includes(kind) && link.email && html`<${EndingHolds} />`}
+        ${replaced && html`
+          <p class="notice">
+            ${t("replaces-account", { email: replaced.email })}${" "}
+            <a class="link" href="/tickets">${t("stay-logged-in")}</a>
+          </p>
+        `}
         ${fields.map((field) => html`<${field} />`)}
       <//>
       ${recover}

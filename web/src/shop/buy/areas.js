@@ -5,6 +5,7 @@ import { t } from "../../shared/texts.js";
 import { Failure, Lazy } from "../../shared/ui.js";
 import { html, useLayoutEffect } from "../../vendor/preact.js";
 import { Bar, useSale } from "./bar.js";
+import { useHasOffer } from "./offer.js";
 import { Kept, Message, noneFreeText, Stepper, tierLeftText } from "../../shared/sale/parts.js";
 
 /** @import { OldTickets } from "../../shared/sale/exchange.js" */
@@ -24,6 +25,7 @@ const FEW = 20;
  */
 export function Areas({ event, code, old, onPrices }) {
   const { sale, error, load } = useSale(event, code, old);
+  const hasOffer = useHasOffer(event);
   const amounts = sale?.prices.list.map(({ price }) => price.amount) ?? [];
   useLayoutEffect(() => {
     onPrices?.(amounts);
@@ -31,13 +33,15 @@ export function Areas({ event, code, old, onPrices }) {
   }, [amounts.join()]);
   if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
   const { model, selection, checkout, prices } = sale;
+  const waitlist = html`
+    <${Lazy} load=${() => import("./waitlist.js")} name="Waitlist" event=${event} />
+  `;
   if (sale.isSoldOut() && !sale.allocated && !checkout.hold && selection.quantity() === 0) {
     const until = sale.keptUntil();
     return html`
       <div class="areas">
         <h2>${noneFreeText(sale, until)}</h2>
-        ${until && html`<${Kept} event=${event} />`}
-        <${Lazy} load=${() => import("./waitlist.js")} name="Waitlist" event=${event} />
+        ${until && html`<${Kept} event=${event} />`} ${waitlist}
       </div>
     `;
   }
@@ -72,6 +76,7 @@ export function Areas({ event, code, old, onPrices }) {
   };
   return html`
     <div class="areas">
+      ${hasOffer && !old && !checkout.hold && waitlist}
       <ul>${model.areas.map(line)}</ul>
       <${Message} notice=${checkout.notice} />
       <${Bar} sale=${sale} />

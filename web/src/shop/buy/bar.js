@@ -270,6 +270,8 @@ function resolveConflict(checkout, problem) {
 
 /** What was typed into the dialog, in case it is closed and opened again. */
 const typed = { email: "", name: "" };
+const forgetTyped = () => void Object.assign(typed, { email: "", name: "" });
+session.forgetters.add(forgetTyped);
 
 /** @param {{sale: Sale, conflict: string, send: () => Promise<string>, close: () => void}} props */
 function Details({ sale: { selection, checkout, code }, conflict, send, close }) {
@@ -292,7 +294,8 @@ function Details({ sale: { selection, checkout, code }, conflict, send, close })
     // Seats were taken while the dialog covered the page, which says so and offers others.
     if (selection.quantity() < chosen) return close();
     const refused = await send();
-    if (!checkout.hold && !refused && session.user) close();
+    if (checkout.hold) forgetTyped();
+    else if (!refused && session.user) close();
   };
   const bind = (/** @type {string} */ value, /** @type {(value: string) => void} */ set) => ({
     value,
@@ -305,6 +308,9 @@ function Details({ sale: { selection, checkout, code }, conflict, send, close })
     <${Dialog} title=${t("details-title")} close=${close}>
       <${Form} submit=${t("to-payment")} send=${submit}>
         ${conflict && html`<p class="notice" role="alert">${conflict}</p>`}
+        ${conflict && user && user.role !== "guest" && html`
+          <p class="notice">${t("replaces-account", { email: user.email })}</p>
+        `}
         <${Field}
           label=${t("details-email")}
           name="email"

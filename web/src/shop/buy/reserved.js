@@ -1,7 +1,6 @@
 // The places of a reservation as lines that a buyer can take or leave. Pure.
 
 import { placePrice } from "../../shared/sale/prices.js";
-import { HOLD_MAX } from "../../shared/sale/selection.js";
 
 /** @import { Schema } from "../../types.js" */
 /**
@@ -23,8 +22,7 @@ const priceOf = (/** @type {Schema<"Seat">} */ seat) => /** @type {Schema<"Money
 
 /**
  * @param {Schema<"ReservedPlaces">} places
- * @param {Record<string, number>} [wanted] by the key of a line; all of a line by default, as far as
- *   one hold takes them
+ * @param {Record<string, number>} [wanted] by the key of a line; all of a line by default
  * @param {Schema<"LevelPrice">[]} [levels] with their tiers
  * @returns {Line[]}
  */
@@ -47,10 +45,8 @@ export function linesOf({ seats, areas }, wanted = {}, levels = []) {
   ];
   /** @type {number[]} */
   const taken = [];
-  let room = HOLD_MAX;
   return lines.map(({ level, ...line }) => {
-    const count = Math.min(wanted[line.key] ?? line.max, line.max, room);
-    room -= count;
+    const count = Math.min(wanted[line.key] ?? line.max, line.max);
     const before = taken[level] ?? 0;
     taken[level] = before + count;
     const amountAt = (/** @type {number} */ at) =>

@@ -39,7 +39,10 @@ export const labelsOf = ({ seats, areas = [] }) => [
 export function TicketTypes({ event: { ticket_types: types = [] }, hold, checkout, isPaying }) {
   const [last, setLast] = useState(0);
   const names = checkout.wanted ?? checkout.typesOf(hold);
-  if (!hold.tickets || !(types.some(({ active }) => active) || names.some(Boolean))) return null;
+  const fits = (/** @type {Schema<"TicketType">} */ type, /** @type {number} */ at) =>
+    type.active && (!type.companion_seats_only || hold.seats[at]?.kind === "companion");
+  const hasChoice = hold.tickets?.some((_, at) => types.some((type) => fits(type, at)));
+  if (!hold.tickets || !(hasChoice || names.some(Boolean))) return null;
   if (hold.discount?.amount) return html`<p class="hint">${t("types-no-code")}</p>`;
   const isFixed = checkout.isFixed();
   const labels = labelsOf(hold);
@@ -60,7 +63,7 @@ export function TicketTypes({ event: { ticket_types: types = [] }, hold, checkou
       const price = type.name === ticket.ticket_type ? ticket.price : ticket.type_prices[index];
       return (
         price &&
-        (type.active || type.name === names[at]) &&
+        (fits(type, at) || type.name === names[at]) &&
         html`<option value=${type.name}>${type.name} · ${money(price)}</option>`
       );
     };

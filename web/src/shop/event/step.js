@@ -13,6 +13,7 @@ import {
 import { CodeEntry, proofUrl } from "../../shared/sale/code-entry.js";
 import { Kept } from "../../shared/sale/parts.js";
 import { useNow } from "../../shared/shop.js";
+import { useHasOffer } from "../buy/offer.js";
 import { deviceStore, queuePlace, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Lazy } from "../../shared/ui.js";
@@ -43,6 +44,7 @@ const hasEntered = (event, now) =>
  */
 export function NextStep({ event, code, old, onPrices, children: prices }) {
   const now = useNow();
+  const hasOffer = useHasOffer(event);
   const { id, sale } = event;
   const state = event.state === "cancelled" ? "cancelled" : (saleState(event, now) ?? "published");
   const mustQueue = sale?.queue && !hasEntered(id, now);
@@ -62,6 +64,15 @@ export function NextStep({ event, code, old, onPrices, children: prices }) {
 
   // Seats can also change before the opening, or within an allocation of a sold-out event.
   if (old?.event.id === id && old.options.seats_changeable) return html`${choose} ${prices}`;
+  const waitlist = html`
+    <${Lazy}
+      key="waitlist"
+      load=${() => import("../buy/waitlist.js")}
+      name="Waitlist"
+      event=${event}
+    />
+  `;
+  if (hasOffer && !old) return html`${waitlist} ${prices}`;
   if (state === "cancelled" || state === "closed") {
     const next = state === "closed" && isOver(event, now) ? "over" : state;
     const singles = next === "closed" && event.bundle && t("next-single-dates");
@@ -122,13 +133,7 @@ export function NextStep({ event, code, old, onPrices, children: prices }) {
     return html`
       <h2>${note?.text}</h2>
       <${Kept} event=${event} />
-      <${Lazy}
-        key="waitlist"
-        load=${() => import("../buy/waitlist.js")}
-        name="Waitlist"
-        event=${event}
-      />
-      ${entry} ${prices}
+      ${waitlist} ${entry} ${prices}
     `;
   }
   // The page lists the other dates of a run, which may have plenty of seats.

@@ -58,12 +58,16 @@ function useOptions({ id, order, event, state, price, seat }, mine) {
       ? refundText(event.refunds, event.time_zone, api.now())
       : t(`error-wrong_state-${reason}`));
   // A ticket that another one needs can be exchanged together with it.
+  // An order that was not paid here is never exchanged, and `isMovable` has its change of seats.
+  const isMovable = Boolean(seat && data?.seats_changeable);
+  const refusal = data?.exchange_refusal ?? "";
   const exchangeable =
-    data?.exchangeable || data?.seats_changeable || data?.exchange_refusal === "accompanies";
+    data?.exchangeable ||
+    refusal === "accompanies" ||
+    (isMovable && !["imported", "in_person"].includes(refusal));
   const isRefused = data && !exchangeable && exchangeText(event, api.now());
   const sentences = new Set([terms, isRefused && exchangeRefusalText(data.exchange_refusal)]);
   const said = [...sentences].filter(Boolean).join(" ");
-  const isMovable = Boolean(seat && data?.seats_changeable);
   return { refund, transferable, isMovable, exchangeable, terms: said };
 }
 
@@ -159,7 +163,8 @@ export function Actions({ ticket, mine }) {
         } catch (error) {
           if (!(error instanceof ApiError && error.code === "email_unconfirmed")) throw error;
           const email = session.user?.email ?? "";
-          deviceStore.setItem(TRANSFER, JSON.stringify({ ticket: id, to, dates }));
+          const begun = { user: session.user?.id, ticket: id, to, dates };
+          deviceStore.setItem(TRANSFER, JSON.stringify(begun));
           // The e-mail about the order has the same link, if the address may get no more e-mails.
           await session.askLink(email, "tickets").catch(() => {});
           return t("transfer-needs-link", { email });

@@ -3,7 +3,7 @@
 import { loginUrl } from "../../shared/router.js";
 import { session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
-import { Form } from "../../shared/ui.js";
+import { Field, Form } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 
 /**
@@ -24,6 +24,20 @@ function AskForProof({ outline }) {
  * through a mailed link.
  */
 export const AccountOffer = () => html`<p>${t("why-account")}</p><${AskForProof} />`;
+
+/** An account forgets a name that somebody has typed before its owner proved the address. */
+export const AskForName = () => html`
+  <div class="other-tickets">
+    <${Form}
+      outline
+      submit=${t("save-name")}
+      send=${(/** @type {Record<string, string>} */ { name }) => session.rename(name.trim())}
+    >
+      <p>${t("ask-name")}</p>
+      <${Field} label=${t("field-name")} name="name" autocomplete="name" maxlength="120" />
+    <//>
+  </div>
+`;
 
 /**
  * Says how tickets come into the account: those that only this device has, or any others.

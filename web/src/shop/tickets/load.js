@@ -1,16 +1,16 @@
 // Keeps the tickets on the screen and on the device up to date.
 
 import { api, session, useInterval } from "../../shared/shop.js";
-import { deviceStore } from "../../shared/storage.js";
+import { deviceStore, ticketsPlace } from "../../shared/storage.js";
 import { useOfflinePage } from "../../shared/offline.js";
 import { useEffect, useRef, useState } from "../../vendor/preact.js";
 import {
+  checkKeptCodes,
   fetchTickets,
   keptTickets,
   PATIENCE,
   storedTickets,
   storeTickets,
-  ticketsPlace,
   updateKeptEvents,
   withBundles,
 } from "./stored.js";
@@ -22,6 +22,8 @@ import {
 const SOON = 1200;
 /** The pause at other times. */
 const LATER = 15_000;
+/** The pause between checks of the tickets that only this device has. */
+const KEPT = 60_000;
 
 /**
  * The stored tickets at once, and the server's as soon as it responds.
@@ -65,12 +67,13 @@ export function useTickets(user) {
     }
     isLoading.current = false;
   };
+  const updateKept = async () => {
+    await checkKeptCodes(api, deviceStore, user);
+    await updateKeptEvents(api, deviceStore, user);
+    setState((last) => ({ ...last }));
+  };
   useEffect(() => {
-    const refresh = async () => {
-      reload();
-      await updateKeptEvents(api, deviceStore, user);
-      setState((last) => ({ ...last }));
-    };
+    const refresh = () => (reload(), updateKept());
     refresh();
     addEventListener("online", refresh);
     return () => removeEventListener("online", refresh);
@@ -88,6 +91,7 @@ export function useTickets(user) {
     () => void (document.hidden || reload()),
     isChanging && !state.error && !state.isStale ? SOON : LATER,
   );
+  useInterval(() => void (document.hidden || updateKept()), kept.length > 0 ? KEPT : null);
 
   /**
    * A change reaches the list a moment after it was made.

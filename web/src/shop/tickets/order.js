@@ -4,10 +4,9 @@ import { ApiError } from "../../shared/api.js";
 import { withExchange } from "../../shared/exchange.js";
 import { includedTexts, longDate, money, startText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
-import { navigate } from "../../shared/router.js";
-import { storedHolds } from "../../shared/shell.js";
+import { navigate, reservationLink } from "../../shared/router.js";
 import { api, session, useGet, useInterval } from "../../shared/shop.js";
-import { deviceStore } from "../../shared/storage.js";
+import { deviceStore, forgetInQueue, holdPlace, storedHolds } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
@@ -33,7 +32,7 @@ export function Order({ id, event, mine }) {
     .filter((ticket) => ticket.order === id && isOwned(ticket));
   useInterval(reload, error || order?.replaces?.state === "pending" ? 3000 : null);
   useEffect(() => {
-    const stored = storedHolds().find((one) =>
+    const stored = storedHolds(deviceStore).find((one) =>
       order ? one.hold.id === order.hold : one.event === event,
     );
     const [eventId, hold] = order ? [order.event, order.hold] : [event, stored?.hold.id];
@@ -42,7 +41,10 @@ export function Order({ id, event, mine }) {
     if (isUnpaid && hold)
       navigate(withExchange(`/checkout/${eventId}/${hold}`, old), { replace: true });
     if (!order || isUnpaid) return;
-    if (stored) deviceStore.removeItem(`boxoffice.hold.${stored.event}`);
+    // After a bank's page, the checkout has not seen the purchase, which uses up a queue's place.
+    if (stored) deviceStore.removeItem(holdPlace(order.event));
+    if (stored && reservationLink(order.event).hold !== order.hold)
+      forgetInQueue(deviceStore, order.event, ["session", "place"]);
     const replaced = order.replaces?.state === "done" ? order.replaces.tickets : [];
     mine.expect(
       (all) =>

@@ -84,7 +84,7 @@ export function Passes({ group, first, mine }) {
       </div>
       <${Poster} event=${event} width=${1280} />
       ${tickets[at].isKept
-        ? html`<div class="pass-actions"><p>${t("kept-ticket")}</p></div>`
+        ? html`<div class="pass-actions"><p>${t(tickets[at].isOutdated ? "kept-outdated" : "kept-ticket")}</p></div>`
         : html`<${Actions} key=${tickets[at].id} ticket=${tickets[at]} mine=${mine} />`}
     </main>
   `;
@@ -98,7 +98,7 @@ function Pass({ ticket, isShown }) {
     : { area: areaText(area?.area) || t("general-admission") };
   const date = startText(event);
   const letters = Object.values(place).join("").length;
-  const admits = code && isOwned(ticket) && ticket.state !== "offered";
+  const admits = code && isOwned(ticket) && ticket.state !== "offered" && !ticket.isOutdated;
   return html`
     <div class="pass" aria-hidden=${!isShown} inert=${!isShown}>
       <p class="printed"><b><${Logo} /></b></p>

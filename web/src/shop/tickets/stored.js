@@ -1,18 +1,19 @@
 // The user's tickets on this device, so that they open without a network or a quorum.
 // Does not use the DOM.
 
-import { stored, TICKETS } from "../../shared/storage.js";
+import { stored, TICKETS, ticketsPlace } from "../../shared/storage.js";
 import { ApiError } from "../../shared/api.js";
 import { isOver, isUndated } from "../../shared/format.js";
 
 /** @import { List, Schema } from "../../types.js" */
 /**
  * A ticket with `?expand=event`. For `awaitedUntil`, see `awaitNewCodes`, and for `isKept`,
- * `keptTickets`.
+ * `keptTickets`. A kept ticket `isOutdated` if its code no longer admits.
  * @typedef {Omit<Schema<"Ticket">, "event"> & {
  *   event: Schema<"Event">,
  *   awaitedUntil?: number,
  *   isKept?: boolean,
+ *   isOutdated?: boolean,
  * }} Ticket
  */
 /**
@@ -39,15 +40,15 @@ import { isOver, isUndated } from "../../shared/format.js";
 /** How long a change may take to reach the list of tickets, in milliseconds. */
 export const PATIENCE = 60_000;
 
+/** The most codes that one request checks. */
+const CODES_MAX = 50;
+
 const DAY = 86_400_000;
 
 /**
  * @typedef {import("../../shared/storage.js").Store} Store
  * @typedef {{user: string, events: Record<string, Schema<"Event">>, tickets: any[]}} Saved
  */
-
-/** @param {string} user */
-export const ticketsPlace = (user) => `${TICKETS}.${user}`;
 
 /**
  * What is stored for each user who has used the device since the last log-out.
@@ -137,6 +138,32 @@ export async function updateKeptEvents(api, store, user) {
   };
   for (const saved of allSaved(store).filter((one) => one.user !== user))
     save(store, saved.place, saved.user, unpack(saved).map(updated));
+}
+
+/**
+ * Asks whether the codes of the kept tickets still admit. Their owner may have changed or returned
+ * them on another device. Without an answer, they stay as they were.
+ * @param {import("../../shared/api.js").Api} api
+ * @param {Store} store
+ * @param {string} user
+ */
+export async function checkKeptCodes(api, store, user) {
+  const kept = keptTickets(store, user, []).filter(({ event }) => !isOver(event, api.now()));
+  const coded = kept.filter(({ code }) => code);
+  /** @type {Map<string | undefined, boolean>} */
+  const answers = new Map();
+  for (let from = 0; from < coded.length; from += CODES_MAX) {
+    const some = coded.slice(from, from + CODES_MAX);
+    const body = { codes: some.map(({ code }) => code) };
+    const options = { body, attempts: 1, isAnonymous: true };
+    const answer = await api.request("POST", "/ticket/check", options).catch(() => null);
+    if (answer) for (const { id, code } of some) answers.set(code, answer.outdated.includes(id));
+  }
+  if (answers.size === 0) return;
+  /** @type {(ticket: Ticket) => Ticket} */
+  const checked = (one) => ({ ...one, isOutdated: answers.get(one.code) ?? one.isOutdated });
+  for (const saved of allSaved(store).filter((one) => one.user !== user))
+    save(store, saved.place, saved.user, unpack(saved).map(checked));
 }
 
 /**

@@ -57,7 +57,7 @@ c-file-ambiguous_price = „{ $value }“ kann zwei Preise bedeuten. Setze einen
 c-file-not_currency = „{ $value }“ ist keine Währung wie EUR.
 c-file-no_currency = Der Preis hat keine Währung. Wähle unten eine.
 c-file-other_currency = „{ $value }“ ist nicht in der Währung dieser Zeile.
-c-file-not_tax = „{ $value }“ ist kein Steuersatz wie 7 %.
+c-file-not_tax = „{ $value }“ ist kein Steuersatz wie 7 %.
 
 ## Warnings
 

@@ -15,7 +15,7 @@ next-cancelled = Wenn du online bezahlt hast, bekommst du dein Geld automatisch 
 moved-from = Verlegt vom { $date }. Tickets bleiben gültig.
 moved-open = Verschoben vom { $date }. Tickets bleiben gültig. Wer eines hat, bekommt den neuen Termin per E-Mail.
 types-offered = Ermäßigungen: { $types }. Du wählst sie beim Bezahlen.
-type-off = { $percent } % günstiger
+type-off = { $percent } % günstiger
 no-such-event = Diese Veranstaltung finden wir nicht.
 manage-event = Veranstaltung verwalten
 

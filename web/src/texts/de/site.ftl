@@ -8,6 +8,8 @@ nav-account = Konto
 nav-console = Konsole
 log-in = Anmelden
 log-out = Abmelden
+replaces-account = Damit meldest du dich von deinem Konto { $email } ab.
+hold-would-end = { $held }. Bezahle zuerst: Wenn du weitermachst, endet diese Reservierung.
 log-out-failed = Du bist noch angemeldet, weil der Shop die Abmeldung nicht bestätigt hat. Prüfe deine Verbindung und versuche es noch einmal. Auf einem fremden Gerät kannst du auch die Daten dieser Website im Browser löschen.
 log-out-others-failed = Deine anderen Geräte sind vielleicht noch angemeldet. Melde dich an und versuche es noch einmal.
 search-label = Veranstaltungen suchen
@@ -53,7 +55,7 @@ days-hours = { $days } Tage { $hours } Std.
 date-unknown = Neuer Termin folgt
 fee-included = Enthält eine Gebühr von { $amount }
 tax-included = Enthält { $taxes }
-tax-at-rate = { $amount } Steuer ({ NUMBER($percent, maximumFractionDigits: 4) } %)
+tax-at-rate = { $amount } Steuer ({ NUMBER($percent, maximumFractionDigits: 4) } %)
 wrong-address = Falsche Adresse?
 wrong-address-text = Auch wenn die E-Mail dich nicht erreicht, gelten deine Tickets. Sie bleiben in diesem Browser, melde dich also nicht ab. Die Kasse kann sie auch unter deinem Namen finden und ausdrucken.
 send-tickets-here = Tickets hierhin schicken
@@ -105,7 +107,7 @@ reentry-times = { $times ->
 }
 refunds-full = Volle Erstattung bis { $until }.
 refunds-part = Erstattung bis { $until }, mit einem Abzug von { $kept }.
-refunds-share = { $percent } % des Preises
+refunds-share = { $percent } % des Preises
 refunds-fixed = { $amount } pro Ticket
 
 ## Failed requests, by the code of the problem. Each says what to do next.
@@ -267,7 +269,7 @@ code-checking = Der Code wird geprüft …
 code-waiting = Aus deinem Netz kamen zu viele Versuche. Lass die Seite offen: Sie wartet und versucht es von selbst wieder. Das kann einige Minuten dauern. { error-wait-network }
 code-stop = Nicht mehr warten
 code-applied = Der Code { $code } ist aktiv.
-code-percent = Die Preise enthalten { $percent } % Rabatt.
+code-percent = Die Preise enthalten { $percent } % Rabatt.
 code-amount = Er zieht { $amount } von der Summe ab.
 code-allocation = Du wählst aus den Tickets, die dafür zurückgelegt sind.
 code-none-free = Alle dafür zurückgelegten Tickets sind gerade vergeben.
