@@ -129,6 +129,17 @@ export function useNow(ms = 1000) {
 }
 
 /**
+ * Whether the waiting list holds tickets for the user, which it also does while others are on sale.
+ * @param {{id: string, sale?: {held?: number}}} event
+ */
+export function useHasOffer({ id, sale }) {
+  const role = useUser()?.role ?? "guest";
+  /** @type {{data?: import("../types.js").List<import("../types.js").Schema<"WaitlistEntry">>}} */
+  const { data } = useGet(role !== "guest" && sale?.held ? "/user/waitlist" : null);
+  return Boolean(data?.data.some(({ event, offer }) => event === id && offer));
+}
+
+/**
  * Sets the title of the browser's tab.
  * @param {string | undefined} title without the site's name
  */

@@ -4,11 +4,10 @@
 import { exchangedTickets, withExchange } from "../shared/exchange.js";
 import { startText, venueText } from "../shared/format.js";
 import { darkMode, lookOf, ownColors } from "../shared/map/colors.js";
-import { useEvent, useTitle } from "../shared/shop.js";
+import { useEvent, useHasOffer, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
-import { useHasOffer } from "./buy/offer.js";
 import { Bar, loadExchange, useSale } from "./buy/bar.js";
 import { CodeEntry, useCode } from "../shared/sale/code-entry.js";
 import { MapCanvas, MapFoot } from "../shared/sale/map.js";

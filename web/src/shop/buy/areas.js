@@ -1,11 +1,11 @@
 // Tickets for an event without seats: a stepper for each area.
 
 import { areaText, money } from "../../shared/format.js";
+import { useHasOffer } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure, Lazy } from "../../shared/ui.js";
 import { html, useLayoutEffect } from "../../vendor/preact.js";
 import { Bar, useSale } from "./bar.js";
-import { useHasOffer } from "./offer.js";
 import { Kept, Message, noneFreeText, Stepper, tierLeftText } from "../../shared/sale/parts.js";
 
 /** @import { OldTickets } from "../../shared/sale/exchange.js" */

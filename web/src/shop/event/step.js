@@ -12,8 +12,7 @@ import {
 } from "../../shared/format.js";
 import { CodeEntry, proofUrl } from "../../shared/sale/code-entry.js";
 import { Kept } from "../../shared/sale/parts.js";
-import { useNow } from "../../shared/shop.js";
-import { useHasOffer } from "../buy/offer.js";
+import { useHasOffer, useNow } from "../../shared/shop.js";
 import { deviceStore, queuePlace, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Lazy } from "../../shared/ui.js";
