@@ -315,7 +315,7 @@ scenario(
     await press(page, "Mein Konto löschen");
     await page.fill("dialog input", PASSWORD);
     await press(page, "Endgültig löschen");
-    await page.getByText("Du hast Tickets für eine kommende Veranstaltung.").waitFor();
+    await page.getByText("Du hast Tickets für eine kommende Veranstaltung").waitFor();
     await assertAccessible(page);
     await call("POST", `/user/ticket/${tickets[0]}/refund`, { ...ada, body: {} });
     await eventually(

@@ -195,7 +195,7 @@ function Own({ user, offer, params, query }) {
         />
       `}
       ${coming.map(item)}
-      ${user && !hasKept && groups.length > 0 && others}
+      ${user && mine.isFresh && !hasKept && groups.length > 0 && others}
       ${past.length > 0 && html`<h2 class="soft">${t("past-events")}</h2>`}
       ${past.map(item)}
     </div>
