@@ -139,3 +139,13 @@ test("every state of a ticket has a text", () => {
     [],
   );
 });
+
+test("no German line breaks between a number and its percent sign", () => {
+  const lines = readdirSync(new URL("texts/de", page)).flatMap((file) =>
+    read(`texts/de/${file}`).split("\n"),
+  );
+  assert.deepEqual(
+    lines.filter((line) => /[\d}] %/.test(line)),
+    [],
+  );
+});
