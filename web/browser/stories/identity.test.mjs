@@ -302,20 +302,40 @@ scenario("a log-in says that it releases a guest's hold, and does", async (devic
   );
 });
 
-scenario("after a log-out, the next buyer gets an empty form", async (device) => {
-  const event = await createEvent();
+scenario("a log-out after a payment leaves the order's page", async (device) => {
   const page = await device(PHONE);
-  await hold(page, event, newEmail());
+  await hold(page, await createEvent(), newEmail());
   await pay(page);
   await logOut(page);
   await page.waitForURL("/tickets");
-  // A reload would empty the memory.
-  await page.evaluate((path) => {
-    history.pushState(null, "", path);
-    dispatchEvent(new Event("navigated"));
-  }, `/e/${event.id}/seats`);
-  await page.locator(".offers .offer").first().click();
-  await page.click(CONTINUE);
+});
+
+scenario("after a log-out, the next buyer gets an empty form", async (device) => {
+  const [event, ada] = [await createEvent(), await createPerson()];
+  const page = await device(PHONE);
+  // Another document, such as the checkout, would empty the memory.
+  const go = (path) =>
+    page.evaluate((next) => {
+      history.pushState(null, "", next);
+      dispatchEvent(new Event("navigated"));
+    }, path);
+  const openForm = async () => {
+    await page.locator(".offers .offer").first().click();
+    await page.click(CONTINUE);
+  };
+  await page.goto(`/e/${event.id}/seats`);
+  await openForm();
+  await typeGuest(page, ada.email);
+  await go("/login");
+  await page.fill("main [name=password]", PASSWORD);
+  await page.fill("main [name=email]", ada.email);
+  await page.keyboard.press("Enter");
+  await page.waitForURL("/tickets");
+  await go("/account");
+  await page.locator(".account-head button").click();
+  await eventually("the log-out", async () => !(await userOf(page)));
+  await go(`/e/${event.id}/seats`);
+  await openForm();
   assert.deepEqual(
     [await page.inputValue("dialog [name=email]"), await page.inputValue("dialog [name=name]")],
     ["", ""],
